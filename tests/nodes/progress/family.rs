@@ -50,11 +50,14 @@ pub enum Quirk {
     FeedsOnlyIsr,
     FeedsAfterWrite,
     FeedsShortGaps,
+
+    /// `KeepsAtEnd` with `CountsLag`.
+    CountsAndKeepsAtEnd,
 }
 
 use Quirk::*;
 
-const QUIRKS: [Quirk; 15] = [
+const QUIRKS: [Quirk; 16] = [
     Plain,
     GroupCommit,
     TwoRecords,
@@ -70,11 +73,15 @@ const QUIRKS: [Quirk; 15] = [
     FeedsOnlyIsr,
     FeedsAfterWrite,
     FeedsShortGaps,
+    CountsAndKeepsAtEnd,
 ];
 
 impl Design {
     fn has(&self, quirk: Quirk) -> bool {
-        QUIRKS[self.quirk] == quirk
+        match QUIRKS[self.quirk] {
+            CountsAndKeepsAtEnd => [CountsLag, KeepsAtEnd].contains(&quirk),
+            own => own == quirk,
+        }
     }
 
     /// Without a claim of progress.

@@ -157,6 +157,23 @@ fn a_load_that_ends_before_the_bounds_tests_nothing_until_the_timeout_is_stated(
 }
 
 #[test]
+fn a_timer_does_not_stand_in_for_a_counted_timeout() {
+    let model = |lag| {
+        let design = Design {
+            quirk: CountsAndKeepsAtEnd as usize,
+            beat: 4,
+            session: 30 * lag,
+            lag,
+            idle: 0,
+        };
+        with_case(design, "recover,steady-writes")
+    };
+    assert_eq!(result(model(8)), "healthy-replica-leaves-isr");
+    let counts = Counts::of(&model(16).with_longest_timeout(30 * 16), 0, 0..1);
+    assert_eq!(["claims", "not_judged"].map(|it| counts.sum(it)), [0, 1]);
+}
+
+#[test]
 fn a_further_claim_takes_no_tests_from_another() {
     for seed in seeds(sized(1, 20)) {
         let model = || with_short_timers(GroupCommit, &mut Dice::new(seed, 0)).model();

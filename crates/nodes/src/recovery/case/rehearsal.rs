@@ -29,17 +29,16 @@ pub(super) fn plan(trial: &mut Trial<'_, '_>, workload: Workload) -> Plan {
         .find_map(|rate| plan_at(trial, workload, rate, &mut lengths));
     match rehearsed {
         Some(plan @ Plan::Suspect { .. }) => plan,
-        Some(plan) if !counts_long_timeout(trial, &lengths) => plan,
         _ if can_afford_dense_load(trial, &lengths) => Plan::Dense,
+        Some(plan) if !states_long_timeout(trial) => plan,
         _ => Plan::Thin { is_rehearsed: false },
     }
 }
 
-/// Whether the model states a long timeout that resembles none of its timers. The copy has not shortened that one.
-fn counts_long_timeout(trial: &Trial<'_, '_>, lengths: &BTreeSet<u16>) -> bool {
+/// The code may count such a timeout in short timers, even beside a timer of that length. The copy cannot shorten it.
+fn states_long_timeout(trial: &Trial<'_, '_>) -> bool {
     let stated = trial.driver.simulator.stated_timeout();
     Bounds::new(None, stated, 0).window > trial.effort().dense_window
-        && !lengths.iter().any(|&it| (stated / 2..=stated).contains(&it.into()))
 }
 
 fn can_afford_dense_load(trial: &Trial<'_, '_>, lengths: &BTreeSet<u16>) -> bool {
