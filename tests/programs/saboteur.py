@@ -1,6 +1,6 @@
 """A single node with a bug, whose process fails at a chosen call after it has shown that bug.
 
-Usage: saboteur.py states|instances early|late [MISHAP CALL]
+Usage: saboteur.py states|instances early|late|never [MISHAP CALL]
 
 The node shows its bug at its first write (early), or in the recovery after a run (late). The file
 `calls` counts the later calls to all processes. Without a mishap, the program only has its bug.
@@ -17,7 +17,7 @@ from typing import Any
 Object = dict[str, Any]
 
 REPORTS_STATE = sys.argv[1] == "states"
-FATAL_WRITE = 1 if sys.argv[2] == "early" else 4
+FATAL_WRITE = {"early": 1, "late": 4, "never": -1}[sys.argv[2]]
 MISHAP, CALL = sys.argv[3:] or ["", "0"]
 CALLS = Path("calls")
 HELLO = {
@@ -64,6 +64,8 @@ def mishap(step: Object) -> str | None:
     call = count_call()
     if MISHAP == "gives-up-at-next-write" and step.get("value") == FATAL_WRITE + 1:
         return json.dumps({"error": "out of patience"})
+    if MISHAP == "hangs-at-notes" and step["op"] == "notes":
+        time.sleep(900)
     if call < int(CALL) or (call > int(CALL) and not MISHAP.endswith("-for-good")):
         return None
     match MISHAP.removesuffix("-for-good"):

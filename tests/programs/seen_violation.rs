@@ -157,10 +157,35 @@ fn a_violation_that_does_not_recur_is_no_verdict() {
 }
 
 #[test]
+fn a_replay_in_which_the_program_fails_is_not_clean() {
+    let folder = Folder::new();
+    Case::all("none")[0].run(&folder).code(1);
+    for command in ["replay findings", "replay --regression findings"] {
+        folder.write("calls", "");
+        let fixed = program("instances never babbles 2");
+        let errors = folder.command(command).args(fixed).assert().code(2).errors();
+        assert!(errors.contains("debugging"), "{errors}");
+    }
+}
+
+#[test]
+fn a_night_whose_last_answer_never_comes_is_not_clean() {
+    let folder = Folder::new();
+    let mut command = folder.command("nightly --out out --for 9h --sequences 1 --threads 1");
+    command.env("HIGHWATER_STEP_SECONDS", "3").args(program("instances never hangs-at-notes 1"));
+    let errors = command.assert().code(2).errors();
+    assert!(errors.contains("has not answered `notes`"), "{errors}");
+    let summary = std::fs::read_to_string(folder.path("out/summary.json")).unwrap_or_default();
+    assert!(!summary.contains(r#""verdict": "clean""#), "{summary}");
+}
+
+#[test]
 fn a_retracted_violation_is_no_verdict() {
     for case in Case::all("retracts") {
         for call in [1, case.calls()] {
-            let errors = Case { call, ..case.clone() }.run(&Folder::new()).code(2).errors();
+            let folder = Folder::new();
+            let errors = Case { call, ..case.clone() }.run(&folder).code(2).errors();
+            assert!(!folder.path("out/summary.json").exists(), "{case:?}");
             assert!(errors.contains("all was wrong"), "{case:?}: {errors}");
         }
     }

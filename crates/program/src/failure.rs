@@ -1,5 +1,6 @@
 //! Failures of the program that are no violations. A violation that was seen before remains the verdict.
 
+use crate::night;
 use highwater_base::stop;
 use highwater_base::text::printable;
 use highwater_cli::lab::Exit;
@@ -27,6 +28,7 @@ pub(crate) fn cut_off(exit: Exit, why: &str) {
 pub(crate) fn end_if_retracted(answer: &str) {
     let answer: Value = answer.parse().unwrap_or_default();
     if answer["retracts"] == true {
+        night::forget();
         end(Exit::BadInput, answer["error"].as_str().unwrap_or("the program retracts its answers"));
     }
 }
@@ -49,6 +51,7 @@ pub(crate) fn mention(why: &str) {
 pub(crate) fn end(exit: Exit, why: &str) -> ! {
     // The lock keeps other threads from reporting too.
     let _errors = std::io::stderr().lock();
+    night::forget_if_clean();
     print(why);
     std::process::exit(match exit {
         Exit::Undecided => 3,

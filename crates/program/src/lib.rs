@@ -15,6 +15,7 @@ mod hello;
 mod host;
 mod json;
 mod model;
+mod night;
 mod node;
 mod program;
 mod reply;
@@ -26,7 +27,6 @@ use arguments::Invocation;
 use highwater_cli::lab::{Exit, Registration};
 use highwater_engine::model::{Model, with_rule};
 use program::Program;
-use std::ffi::OsString;
 use std::process::ExitCode;
 
 /// Runs the command line of this process, if it has `--program` or `--kafka` in place of `--model`.
@@ -37,7 +37,7 @@ pub fn main() -> Option<ExitCode> {
 
 fn run(Invocation { source, arguments }: Invocation) -> Result<ExitCode, String> {
     highwater_base::text::call_program("highwater", &source.typed());
-    forget_clean_night(&arguments);
+    night::begin(&arguments);
     let program = Program::start(source, &arguments)?;
     let model =
         model::of(&program.hello).map_err(|why| format!("the program's answer to hello: {why}"))?;
@@ -69,16 +69,4 @@ fn run(Invocation { source, arguments }: Invocation) -> Result<ExitCode, String>
         failure::end(Exit::Undecided, &format!("undecided: a step that was only tried out {why}"));
     }
     Ok(exit)
-}
-
-/// A nightly run replaces the summaries in its folder only once its program has started. That may fail, or take long, and an
-/// earlier verdict `clean` must not then be taken for its own.
-fn forget_clean_night(arguments: &[OsString]) {
-    let Some(out) = arguments::out_of_night(arguments) else { return };
-    let summary = std::fs::read_to_string(out.join("summary.json")).unwrap_or_default();
-    if summary.parse::<serde_json::Value>().is_ok_and(|it| it["verdict"] == "clean") {
-        for name in ["summary.json", "summary.md", "index.html"] {
-            let _ = std::fs::remove_file(out.join(name));
-        }
-    }
 }

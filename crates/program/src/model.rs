@@ -52,7 +52,7 @@ pub(crate) fn of(hello: &Hello) -> Result<Nodes<Remote>, String> {
         model = caught(|| model.except(name, reason.0)).map_err(unknown)?;
     }
     for option in hello.options.iter().filter(|it| !it.values.is_empty()) {
-        model = model.varying(option.name.0, option.values.clone());
+        model = caught(|| model.varying(option.name.0, option.values.clone()))?;
     }
     let mut hosted = Hosted::default();
     hosted.roles = [Some(&hello.replica), hello.controller.as_ref()]

@@ -124,15 +124,24 @@ impl Program {
         let mut all = Notes::new();
         for (_, host) in lock(&self.idle).iter_mut().filter(|_| self.hello.notes) {
             host.child.send("{\"op\":\"notes\"}\n");
-            if host.child.receive().is_ok() {
-                end_if_retracted(&host.child.line);
-                if let Some(why) = host.child.parse::<serde_json::Value>("notes")?["error"].as_str()
-                {
-                    return Err(why.into());
+            match host.child.receive() {
+                Ok(()) => end_if_retracted(&host.child.line),
+                // It may have been about to retract its answers.
+                Err(Silence::Limit(why)) => {
+                    return Err(format!("the program has not answered `notes`: it {why}"));
                 }
-                for (heading, items) in host.child.parse::<Notes>("notes")? {
-                    all.entry(heading).or_default().extend(items);
+                Err(Silence::Died(why) | Silence::Experiment(why)) => {
+                    all.entry("the program gives no notes".into())
+                        .or_default()
+                        .insert(format!("it {why}"));
+                    continue;
                 }
+            }
+            if let Some(why) = host.child.parse::<serde_json::Value>("notes")?["error"].as_str() {
+                return Err(why.into());
+            }
+            for (heading, items) in host.child.parse::<Notes>("notes")? {
+                all.entry(heading).or_default().extend(items);
             }
         }
         let line = |(heading, items)| format!("{heading}: {}", Vec::from_iter(items).join("; "));

@@ -15,6 +15,7 @@ use clap::Args;
 use highwater_base::files::replace;
 use highwater_base::input;
 use highwater_base::parallel::lock;
+use highwater_base::stop;
 use highwater_base::text::{counted, shell_quoted, typed};
 use highwater_base::verdict::VIOLATED;
 use highwater_engine::scenario::{Expectation, text_in};
@@ -113,6 +114,16 @@ fn exit_of(picture: &Picture) -> Exit {
     }
 }
 
+/// A violation outlives a failure of the program, but no other result does.
+fn require_sound_program(file: &Path) -> Result<(), Failed> {
+    match stop::failure() {
+        Some(_) => {
+            Err(format!("{}: no result, because the program has failed", file.display()).into())
+        }
+        None => Ok(()),
+    }
+}
+
 impl Replay {
     pub(crate) fn run(&self, lab: &Lab) -> Result<Exit, Failed> {
         let files = self.files(lab)?;
@@ -170,6 +181,9 @@ impl Replay {
                     ..Picture::checking(scenario, selection)
                 }
             };
+            if picture.violations.is_empty() {
+                require_sound_program(file)?;
+            }
             self.show(file, scenario, &picture)?;
             if let Some(place) = places.get(index) {
                 pages.add(place.clone(), &picture.html())?;
@@ -215,8 +229,12 @@ impl Replay {
             Ok(tested.iter().map(Regression::exit).fold(Exit::Clean, Exit::and))
         };
         let test = |file: &PathBuf| {
-            let one = Regression::of(lab, file, &self.rules, Some(&self.invariants));
-            one.map(|one| lock(&tested).push(one))
+            let one = Regression::of(lab, file, &self.rules, Some(&self.invariants))?;
+            if one.exit() != Exit::Violated {
+                require_sound_program(file)?;
+            }
+            lock(&tested).push(one);
+            Ok::<_, Failed>(())
         };
         // A step that does not end leaves the earlier results as they are.
         let rescue = |_: &Unfinished, _| {
@@ -229,8 +247,16 @@ impl Replay {
             ));
             Exit::code_of(ended)
         };
-        rescuing(|| files.iter().try_for_each(test), &rescue)?;
-        report(&lock(&tested))
+        let ended = rescuing(|| files.iter().try_for_each(test), &rescue);
+        let tested = lock(&tested);
+        let has_violation = tested.iter().any(|it| it.exit() == Exit::Violated);
+        if ended.is_err() && has_violation && stop::failure().is_some() {
+            let untested = counted((files.len() - tested.len()) as u64, "test");
+            error(&format!("{untested} without a result, because the program has failed"));
+        } else {
+            ended?;
+        }
+        report(&tested)
     }
 
     /// What to do after the replay of a finding; may be empty.
