@@ -86,7 +86,7 @@ public final class Host {
     private JsonNode step(JsonNode line) {
         var step = new Step(line);
         long instance = line.get("instance").asLong();
-        StaticLoggerBinder.ERRORS.clear();
+        StaticLoggerBinder.forgetErrors();
         try {
             if (step.name.equals("start")) {
                 var settings = Settings.of(line);

@@ -11,6 +11,14 @@ import org.slf4j.helpers.SubstituteLogger;
 public final class StaticLoggerBinder {
     public static final Queue<Throwable> ERRORS = new ConcurrentLinkedQueue<>();
 
+    /** The exceptions whose stack trace is ours. Kafka may share one among all its uses. */
+    private static final Queue<Throwable> TRACED = new ConcurrentLinkedQueue<>();
+
+    public static void forgetErrors() {
+        ERRORS.clear();
+        while (!TRACED.isEmpty()) TRACED.remove().setStackTrace(new StackTraceElement[0]);
+    }
+
     public static StaticLoggerBinder getSingleton() { return new StaticLoggerBinder(); }
 
     public String getLoggerFactoryClassStr() { return "highwater"; }
@@ -34,6 +42,7 @@ public final class StaticLoggerBinder {
                 // An ApiException has no stack trace, so it gets that of the code which logs it.
                 if (line.getThrowable() != null && line.getThrowable().getStackTrace().length == 0) {
                     line.getThrowable().setStackTrace(framesAboveLogging());
+                    TRACED.add(line.getThrowable());
                 }
                 if (line.getThrowable() == null) error(line.getMessage());
                 else ERRORS.add(line.getThrowable());
