@@ -8,7 +8,7 @@ use highwater::scenario::Finding;
 use highwater::search::shrink::{Shrinker, Target};
 use proptest::prelude::*;
 use proptest::test_runner::{Config, RngSeed, TestError, TestRunner};
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
@@ -64,17 +64,22 @@ fn counterexample<M: Checked>(
         config.rng_seed = RngSeed::Fixed(0);
     }
     let tested = RefCell::new(BTreeMap::new());
+    let undecided = Cell::new(0);
     let result = TestRunner::new(config).run(scenarios, |case| {
         let verdict = run(&case, invariants);
         for invariant in case.model.properties().into_iter().filter(|&it| invariants.contains(it)) {
             *tested.borrow_mut().entry(invariant.name()).or_insert(0) +=
                 verdict.tested[invariant.index()];
         }
+        if !verdict.undecided.is_empty() {
+            undecided.set(undecided.get() + 1);
+        }
         prop_assert!(verdict.failures.is_empty());
         Ok(())
     });
     let tested = tested.into_inner();
     match result {
+        Ok(()) if undecided.get() > 0 => panic!("{} runs are undecided", undecided.get()),
         Ok(()) if tested.values().min() >= Some(&TESTED_MIN) => None,
         Err(TestError::Fail(_, case)) => Some(case),
         other => panic!("an invariant was tested too seldom: {tested:?}, {other:?}"),
