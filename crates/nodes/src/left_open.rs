@@ -2,7 +2,7 @@
 
 use crate::call::Call;
 use crate::faults::Attribute;
-use crate::recovery::{Bounds, longest_timeout};
+use crate::recovery::{Bounds, LOAD_TICKS_MAX, longest_timeout};
 use crate::stress::Stress;
 use crate::world::{Simulator, World};
 use crate::{Fault, Node, Nodes, varying};
@@ -24,6 +24,33 @@ fn limits_of_losses(simulator: Simulator<'_>) -> Vec<String> {
         limits.push((together, &*shared));
     }
     limits.iter().map(|(most, what)| format!("{most} of {nodes} nodes may lose {what}")).collect()
+}
+
+/// What the timeouts of the initial state leave open.
+fn limits_of_time(simulator: Simulator<'_>, world: &World) -> Vec<(String, String)> {
+    let timeout_with = |latency| longest_timeout(&simulator, world, simulator.all(), latency);
+    let mut open = Vec::new();
+    if simulator.is_responsive {
+        let timeout = timeout_with(simulator.latency.unwrap_or(1));
+        let bounds = Bounds::new(simulator.response_bounds, timeout, 0);
+        let source = if simulator.response_bounds.is_some() || simulator.longest_timeout.is_some() {
+            ""
+        } else if timeout > timeout_with(1) {
+            ", by the latency"
+        } else {
+            ", by the timers"
+        };
+        open.push(("tighter bounds".into(), format!("{bounds}{source}")));
+    }
+    if simulator.serves_under_load && Bounds::new(None, timeout_with(1), 0).window > LOAD_TICKS_MAX
+    {
+        let remedy = format!(
+            "a timer is too long; shorten it, or if it is idle, state {}",
+            Call::LONGEST_TIMEOUT
+        );
+        open.push(("a whole load".into(), simulator.translated(remedy)));
+    }
+    open
 }
 
 /// What a clean result leaves open, each with the reason or the remedy.
@@ -60,13 +87,10 @@ pub(crate) fn left_open(
         }
         return open;
     }
-    if let Some(world) = simulator.is_responsive.then(start).flatten() {
-        let latency = simulator.latency.unwrap_or(1);
-        let timeout = longest_timeout(&simulator, &world, simulator.all(), latency);
-        let bounds = Bounds::new(simulator.response_bounds, timeout, 0);
-        let is_stated = simulator.response_bounds.is_some() || simulator.longest_timeout.is_some();
-        let source = if is_stated { "" } else { ", by the timers" };
-        open.push(("tighter bounds".into(), format!("{bounds}{source}")));
+    if (simulator.is_responsive || simulator.serves_under_load)
+        && let Some(world) = start()
+    {
+        open.extend(limits_of_time(simulator, &world));
     }
     let can_delay = simulator.is_responsive && simulator.factories.simulation.is_none();
     if can_delay && simulator.latency.is_none() && simulator.hosts() > 1 {

@@ -1,6 +1,6 @@
-//! A fetch gives a follower a *target*, unless it has one: all that the answer brings. The follower *keeps pace* while it
-//! reaches its targets within the lag timeout. Those that keep pace belong in the ISR, and the HW waits for no other
-//! outsider.
+//! When a follower without a target fetches, the end of the leader's answer becomes its *target*. The follower *keeps
+//! pace* while it reaches each target within the lag timeout. Such followers belong in the ISR. The HW waits for a
+//! follower outside the ISR only while that follower keeps pace.
 //!
 //! There is one lag timer for all followers, so a target lasts until the second timeout.
 

@@ -20,8 +20,7 @@ pub(super) struct Handover {
 impl Handover {
     pub fn of_new_cluster(simulator: Simulator<'_>, world: &World) -> Self {
         let mut handover = Self::default();
-        let Some(Assignment { leader: Some(leader), isr, .. }) = assignment(simulator, world)
-        else {
+        let Some(Assignment { leader: Some(leader), isr, .. }) = world.assignment(simulator) else {
             return handover;
         };
         let is_follower = |&node: &Id| leader != node.into() && isr.contains(node.into());
@@ -49,7 +48,7 @@ impl Handover {
         to: Id,
         rng: &mut Dice,
     ) -> Option<Vec<Step>> {
-        if assignment(simulator, world)?.leader == Some(to.into()) {
+        if world.assignment(simulator)?.leader == Some(to.into()) {
             return Some(Vec::new());
         }
         let mut plans = plans(simulator, world, to);
@@ -105,13 +104,5 @@ fn assignment_after(simulator: Simulator<'_>, world: &World, plan: &[Step]) -> O
     for step in plan {
         copy.apply(simulator, step, &mut Effects::default(), None);
     }
-    assignment(simulator, &copy)
-}
-
-fn assignment(simulator: Simulator<'_>, world: &World) -> Option<Assignment> {
-    let ask = simulator.assignment?;
-    let mut shown = None;
-    let controller = &world.hosts[simulator.host_index(Id::CONTROLLER)];
-    controller.process.inspect(&mut |node| shown = ask(node));
-    shown
+    copy.assignment(simulator)
 }

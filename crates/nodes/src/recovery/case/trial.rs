@@ -19,7 +19,7 @@ const RESTART_ROUNDS: u64 = 8;
 /// With long timers, the number of rounds in the time for an answer. Short ones have as many ticks.
 const ROUNDS_PER_ANSWER: u64 = 64;
 
-/// Maximum number of messages that wait for a paused node, if none may be lost; or that are in flight beside a slow one.
+/// The most messages that may wait for a paused node, or be in flight while a node is slow.
 const BACKLOG_MAX: usize = 1024;
 
 /// How clients end. `Ok` has the reason why they have shown less than the claim, if there is one.

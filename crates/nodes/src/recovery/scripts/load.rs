@@ -8,7 +8,7 @@ use crate::{Answer, Id, Request};
 use highwater_engine::collections::Set;
 
 /// Maximum length of a load. The checks of a step take time in proportion to the log.
-pub(super) const TICKS_MAX: u64 = 1024;
+pub(crate) const TICKS_MAX: u64 = 1024;
 
 /// Maximum length of a load in which no write has been answered.
 const SILENT_TICKS_MAX: u64 = 4096;

@@ -5,6 +5,7 @@ mod late_ticks;
 mod load;
 mod usual;
 
+pub(crate) use load::TICKS_MAX as LOAD_TICKS_MAX;
 pub(super) use usual::Recovery;
 
 use super::driver::Driver;
