@@ -141,19 +141,20 @@ impl SearchResult {
     /// Sets `findings` and `verdict` from `groups` and from the checked properties.
     pub fn conclude(&mut self) {
         self.findings = findings_of(&self.groups);
+        let coverage = self.counts();
         let amounts_to = if !self.findings.is_empty() {
             SearchVerdict::Violated
-        } else if self.checked_nothing()
-            || self.was_always_cut_off()
-            || self.was_always_refused()
-            || !self.counts().undecided().is_empty()
+        } else if self.checked_nothing(&coverage)
+            || self.was_always_cut_off(&coverage)
+            || self.was_always_refused(&coverage)
+            || !coverage.undecided().is_empty()
         {
             SearchVerdict::Undecided
         } else {
             SearchVerdict::Clean
         };
         self.verdict = self.verdict.max(amounts_to);
-        self.confidence = self.confidence_now();
+        self.confidence = self.confidence_now(&coverage);
         let is_whole = self.ranges.first().is_some_and(|range| range[0] == 0);
         if is_whole && self.missing().is_none() {
             self.seen = None;
@@ -165,13 +166,13 @@ impl SearchResult {
     }
 
     /// The confidence, computed from the current counts.
-    fn confidence_now(&self) -> Option<Confidence> {
+    fn confidence_now(&self, coverage: &Coverage) -> Option<Confidence> {
         // A sequence that a limit ended early might have violated something later, so it does not count.
-        let halted = self.counts().halted_sequences?;
+        let halted = coverage.halted_sequences?;
         let clean = self.sequences.checked_sub(halted).filter(|&clean| clean > 0)?;
         if !matches!(self.verdict, SearchVerdict::Clean | SearchVerdict::Interrupted)
-            || self.checked_nothing()
-            || !self.counts().undecided().is_empty()
+            || self.checked_nothing(coverage)
+            || !coverage.undecided().is_empty()
         {
             return None;
         }
@@ -201,20 +202,20 @@ impl SearchResult {
     }
 
     /// Whether the user deselected all invariants, or the model has none.
-    fn checked_nothing(&self) -> bool {
+    fn checked_nothing(&self, coverage: &Coverage) -> bool {
         self.options["invariants"].as_array().is_some_and(|names| {
-            names.as_slice() == ["none"] || names.is_empty() && self.counts().invariants.is_empty()
+            names.as_slice() == ["none"] || names.is_empty() && coverage.invariants.is_empty()
         })
     }
 
     /// Whether a limit of the model has ended every sequence.
-    fn was_always_cut_off(&self) -> bool {
-        self.sequences > 0 && self.counts().halted_sequences == Some(self.sequences)
+    fn was_always_cut_off(&self, coverage: &Coverage) -> bool {
+        self.sequences > 0 && coverage.halted_sequences == Some(self.sequences)
     }
 
     /// Whether operations were tried, and none was applied.
-    fn was_always_refused(&self) -> bool {
-        self.operations > 0 && !self.counts().has_applied()
+    fn was_always_refused(&self, coverage: &Coverage) -> bool {
+        self.operations > 0 && !coverage.has_applied()
     }
 
     /// The lengths of the sequences, as a part of the verdict.
@@ -227,16 +228,16 @@ impl SearchResult {
     fn reservation(&self) -> String {
         let coverage = self.counts();
         let undecided = coverage.undecided();
-        if self.verdict == SearchVerdict::Undecided && self.was_always_cut_off() {
+        if self.verdict == SearchVerdict::Undecided && self.was_always_cut_off(&coverage) {
             return " (a limit of the model ended every sequence)".into();
         }
-        if self.verdict == SearchVerdict::Undecided && self.was_always_refused() {
+        if self.verdict == SearchVerdict::Undecided && self.was_always_refused(&coverage) {
             return " (every operation was refused)".into();
         }
-        if self.checked_nothing() && coverage.invariants.is_empty() {
+        if self.checked_nothing(&coverage) && coverage.invariants.is_empty() {
             let why = " (nothing was checked: give the model claims or properties, or pass --invariant no-panic)";
             if self.findings.is_empty() { why.into() } else { String::new() }
-        } else if self.checked_nothing() {
+        } else if self.checked_nothing(&coverage) {
             " (nothing was checked)".into()
         } else if self.findings.is_empty() && coverage.invariants.get(NO_PANIC.name()).is_some() {
             " (only the program's own assertions were checked, as its empty claims ask)".into()
