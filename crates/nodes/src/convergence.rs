@@ -95,8 +95,7 @@ impl Replicas {
         let target = entries.min(leader.entries.len());
         let distance = |log: &LogView| {
             let end = log.entries.len();
-            let mut shown = log.compacted().max(leader.compacted())..end.min(target);
-            let common = shown.find(|&it| log.entries[it] != leader.entries[it]).unwrap_or(end);
+            let common = log.first_difference(leader, target).unwrap_or(end);
             (end - common) + target.saturating_sub(common)
         };
         self.logs().filter(|log| !log.has_prefix_of(leader, target)).map(distance).sum()

@@ -196,6 +196,13 @@ impl LogView {
         self.entries.get(shown.clone()) == Some(&other.entries[shown])
     }
 
+    /// The first index below `end` at which both logs show an entry, and these differ.
+    pub(crate) fn first_difference(&self, other: &Self, end: usize) -> Option<usize> {
+        let end = end.min(self.entries.len()).min(other.entries.len());
+        let mut shown = self.compacted().max(other.compacted())..end;
+        shown.find(|&index| self.entries[index] != other.entries[index])
+    }
+
     pub(crate) fn in_sync(&self) -> Set<Id> {
         self.isr.iter().map(|it| Id::new(it.index())).collect()
     }

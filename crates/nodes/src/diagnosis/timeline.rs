@@ -133,8 +133,7 @@ fn fault_of(world: &World, outage: Outage, node: Id) -> Option<Harm> {
 /// A log that has diverged lacks all entries from there on, however long it is.
 fn lag(log: &LogView, best: &LogView) -> usize {
     let end = log.entries.len().min(best.entries.len());
-    let mut shown = log.compacted().max(best.compacted())..end;
-    let common = shown.find(|&index| log.entries[index] != best.entries[index]).unwrap_or(end);
+    let common = log.first_difference(best, end).unwrap_or(end);
     best.entries.len() - common
 }
 
