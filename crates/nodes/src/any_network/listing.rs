@@ -11,7 +11,7 @@ use super::subject::ErasedModel;
 use super::table::Table;
 use super::visited::State;
 use crate::Step;
-use crate::cluster::{NetworkRead, take_network_read};
+use crate::api::cluster::{NetworkRead, take_network_read};
 use highwater_base::panics::caught;
 use highwater_invariants::{Findings, Selection};
 

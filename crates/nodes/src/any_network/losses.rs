@@ -10,7 +10,7 @@ use super::table::{Table, with_watchdog};
 use super::visited::State;
 use crate::Step;
 use crate::checks::{Checks, Missing};
-use crate::recovery::{self, Executor};
+use crate::progress::{self, Executor};
 use crate::world::{Effects, Simulator, World};
 use foldhash::HashSet;
 use highwater_base::panics::caught;
@@ -78,8 +78,8 @@ fn try_recovery(
     let mut trial = Trial { simulator, world: monitors.subject.world(), checks, steps: 0 };
     // The replay reports a panic.
     let _ = caught(|| {
-        recovery::stop_faults(simulator, &mut trial)
-            .and_then(|()| recovery::recover(simulator, &mut trial))
+        progress::stop_faults(simulator, &mut trial)
+            .and_then(|()| progress::recover(simulator, &mut trial))
     });
     table.meter.spend(trial.steps * Meter::REAL_STEP)?;
     Ok(trial.checks.missing().is_none())

@@ -2,7 +2,7 @@
 
 use super::budget::Budget;
 use crate::checks::Checks;
-use crate::setup::Setup;
+use crate::world::setup::Setup;
 use crate::{Level, Request, Step, step};
 use highwater_engine::model::Kind;
 

@@ -2,8 +2,8 @@
 
 use crate::checks::common::{COMMON, RECOVERY};
 use crate::checks::own::{self, APPLIED_STATE, ELECTABLE, LEADER_WRITES, LINEARIZABLE, WEAK_READS};
-use crate::setup::{Part, Setup};
 use crate::step;
+use crate::world::setup::{Part, Setup};
 use highwater_base::account::UNCHECKED;
 use highwater_base::text::lasting;
 use highwater_invariants::{PropertyId, Selection};

@@ -1,8 +1,8 @@
 //! Hints in reports, for violations that a correct protocol also shows if its model lacks a declaration.
 
-use crate::call::Call;
-use crate::log_view::value_in;
-use crate::setup::{Part, Setup};
+use crate::api::call::Call;
+use crate::api::log_view::value_in;
+use crate::world::setup::{Part, Setup};
 use crate::{Fault, Id};
 use highwater_engine::recoveries::STORM;
 use highwater_invariants::{Evidence, Fact};

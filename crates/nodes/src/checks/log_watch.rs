@@ -1,6 +1,7 @@
 //! Translates the steps of nodes into the events of a partition, for its invariants.
 
-use crate::call::Call;
+use crate::api::call::Call;
+use crate::api::log_view::{KEY, entry, epoch_of, value_id, value_in};
 use crate::checks::commits::Commit;
 use crate::checks::common::COMMON;
 use crate::checks::electable::Electable;
@@ -10,9 +11,8 @@ use crate::checks::own::{
 };
 use crate::checks::snapshots;
 use crate::checks::weak::WeakRequests;
-use crate::log_view::{KEY, entry, epoch_of, value_id, value_in};
-use crate::recovery::Recovered;
-use crate::setup::Part;
+use crate::progress::Recovered;
+use crate::world::setup::Part;
 use crate::world::{Effects, Simulator, World};
 use crate::{Answer, Id, LogView, MessageName, Request, Step, Value};
 use highwater_engine::collections::Set;

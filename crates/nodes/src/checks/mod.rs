@@ -4,6 +4,7 @@ mod applicable;
 mod commits;
 mod common;
 mod electable;
+pub(crate) mod ghost;
 mod hints;
 mod linearizability;
 mod log_watch;
@@ -12,6 +13,7 @@ mod names;
 mod own;
 mod situations;
 mod snapshots;
+pub(crate) mod state_machine;
 mod weak;
 
 pub(crate) use applicable::{named, not_applicable, properties};
@@ -20,9 +22,9 @@ pub(crate) use names::NodeNames;
 pub(crate) use own::FREE;
 pub(crate) use situations::{SITUATIONS, situation_bits, situations, situations_of_proofs};
 
-use crate::call::Call;
-use crate::recovery::{Reason, Recovered};
-use crate::setup::Part;
+use crate::api::call::Call;
+use crate::progress::{Reason, Recovered};
+use crate::world::setup::Part;
 use crate::world::{Effects, Simulator, World};
 use crate::{Answer, Id, Level, MessageName, Request, Step};
 use commits::Commits;

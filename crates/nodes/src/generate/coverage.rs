@@ -2,9 +2,9 @@
 
 use super::features::{Family, Hits};
 use super::scenes::has_races;
-use crate::shape::mixed;
-use crate::shape::words;
-use crate::summary::{Facts, NodeSummary, Summaries};
+use crate::generate::shape::mixed;
+use crate::generate::shape::words;
+use crate::generate::summary::{Facts, NodeSummary, Summaries};
 use crate::world::{Effects, InFlight, Simulator, World};
 use crate::{Answer, Id, Step};
 use highwater_base::panics::caught;

@@ -1,7 +1,7 @@
 //! Random decisions that the strategies share.
 
-use crate::setup::Setup;
 use crate::world::World;
+use crate::world::setup::Setup;
 use crate::{Id, Step};
 use highwater_base::dice::Dice;
 use highwater_engine::collections::Set;

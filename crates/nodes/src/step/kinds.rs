@@ -1,6 +1,6 @@
 //! The table of the kinds of steps.
 
-use crate::faults::Attribute;
+use crate::api::faults::Attribute;
 use crate::{Fault, Step};
 use highwater_engine::model::{Class, Kind};
 use std::ops::Range;

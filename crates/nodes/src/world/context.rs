@@ -1,6 +1,6 @@
 //! The part of [`Io`](crate::Io) that is the same for all types of nodes.
 
-use crate::setup::Setup;
+use crate::world::setup::Setup;
 use crate::world::shared::Shared;
 use crate::world::tell;
 use crate::world::timers::Timers;

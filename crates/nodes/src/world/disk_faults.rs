@@ -1,9 +1,9 @@
 //! Faults that harm a part of a disk, and nodes that stop themselves.
 
-use crate::disk::Loss;
-use crate::setup::Setup;
-use crate::storage::Damage;
 use crate::world::apply::{NOT_CLAIMED, Possible, require};
+use crate::world::disk::Loss;
+use crate::world::setup::Setup;
+use crate::world::storage::Damage;
 use crate::world::{Effects, Simulator, World, tell};
 use crate::{Fault, Id, Step, step};
 use highwater_base::panics::caught;

@@ -1,6 +1,6 @@
 //! The identity of a cluster's state: the data from which its fingerprint is computed.
 
-use crate::setup::Setup;
+use crate::world::setup::Setup;
 use crate::world::{Host, World};
 use crate::{Fault, Id};
 use highwater_engine::model::Words;

@@ -1,8 +1,10 @@
 //! The state of a cluster, and the effect of each step on it. It knows no type of node.
 
 mod apply;
+pub(crate) mod clients;
 mod clocks;
 mod context;
+pub(crate) mod disk;
 mod disk_faults;
 mod down_log;
 mod hints;
@@ -13,9 +15,11 @@ mod offers;
 mod process;
 mod roles;
 mod services;
+pub(crate) mod setup;
 mod shared;
 mod simulation;
 mod simulator;
+pub(crate) mod storage;
 pub(crate) mod tell;
 mod time;
 mod timers;

@@ -1,10 +1,10 @@
 //! A node of any type, with its disk.
 
 use crate::LogView;
-use crate::disk::Loss;
-use crate::setup::View;
 use crate::world::context::Context;
+use crate::world::disk::Loss;
 use crate::world::input::Input;
+use crate::world::setup::View;
 use crate::world::timers::Timers;
 use std::any::Any;
 use std::fmt::Debug;
@@ -38,7 +38,7 @@ pub(crate) trait Process: Any + Debug + Send + Sync {
     /// [`Node::summary`](crate::Node::summary), if it is up.
     fn summary(&self) -> Option<String>;
 
-    /// The node's [shape](crate::shape::shape), if it is plain data.
+    /// The node's [shape](crate::generate::shape::shape), if it is plain data.
     fn shape(&self) -> Option<u64> {
         None
     }

@@ -1,7 +1,7 @@
 //! The part of the state that belongs to no node.
 
-use crate::clients::Clients;
-use crate::faults::{self, Attribute};
+use crate::api::faults::{self, Attribute};
+use crate::world::clients::Clients;
 use crate::world::clocks::Clocks;
 use crate::world::services::Services;
 use crate::world::wire::Wire;

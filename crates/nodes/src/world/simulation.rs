@@ -1,10 +1,10 @@
 //! A type-erased external simulator that runs all nodes.
 
-use crate::disk::Loss;
-use crate::setup::{Setup, View};
 use crate::world::context::Context;
+use crate::world::disk::Loss;
 use crate::world::input::Input;
 use crate::world::process::Process;
+use crate::world::setup::{Setup, View};
 use crate::world::timers::Timers;
 use crate::{Answer, Id, LogView, Request, Step};
 use highwater_engine::symmetry::digest;

@@ -1,7 +1,7 @@
 //! Everything that stays the same during a run.
 
-use crate::setup::Setup;
 use crate::world::process::Process;
+use crate::world::setup::Setup;
 use crate::world::simulation::AnySimulation;
 use crate::{Action, Fault, Id, step};
 use highwater_engine::model::Kind;

@@ -1,9 +1,9 @@
 //! Reports the events of each step, for pictures.
 
-use crate::log_view::value_in;
-use crate::setup::Setup;
+use crate::api::log_view::value_in;
 use crate::world::clocks::Clocks;
 use crate::world::input::Input;
+use crate::world::setup::Setup;
 use crate::world::wire::InFlight;
 use crate::world::{Simulator, World};
 use crate::{Answer, Id, MessageName, Request, Step};

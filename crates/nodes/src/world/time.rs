@@ -1,8 +1,8 @@
 //! The passing of time, for nodes with clocks. It passes in a step of its own, or up to a timer that fires.
 
-use crate::setup::Setup;
 use crate::world::apply::{Possible, require};
 use crate::world::clocks::TICK;
+use crate::world::setup::Setup;
 use crate::world::timers::Timer;
 use crate::world::{World, tell};
 use crate::{Fault, Id, Limit, Step};

@@ -62,8 +62,12 @@ fn every_kind_is_checked_or_named_as_left_out() {
             && !module.ends_with("client_linearizability")
     });
     all.extend(
-        ["crates/nodes/src/checks", "crates/nodes/src/recovery", "invariants/src/distributed"]
-            .map(in_project),
+        [
+            "crates/nodes/src/checks",
+            "crates/nodes/src/progress/judge",
+            "invariants/src/distributed",
+        ]
+        .map(in_project),
     );
     let code: String = all.iter().map(|it| code(it)).collect();
     let is_word = |it: &str| !it.is_empty() && it.bytes().all(|it| it.is_ascii_lowercase());

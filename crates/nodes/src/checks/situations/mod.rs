@@ -4,12 +4,12 @@ mod table;
 
 pub(crate) use table::{SITUATIONS, situation_bits, situations, situations_of_proofs};
 
+use crate::api::faults::Attribute;
 use crate::checks::logs::Logs;
-use crate::faults::Attribute;
-use crate::recovery::{Recovered, Verdict};
-use crate::setup::Setup;
-use crate::stress::{Stress, Workload};
-use crate::summary::{NodeSummary, Summaries};
+use crate::generate::summary::{NodeSummary, Summaries};
+use crate::progress::plan::{Stress, Workload};
+use crate::progress::{Recovered, Verdict};
+use crate::world::setup::Setup;
 use crate::world::{Effects, Simulator, World};
 use crate::{Fault, Id, Step, step};
 use highwater_engine::collections::Set;

@@ -1,9 +1,9 @@
 //! The built-in counters of a search of nodes, and the models that have each.
 
 use crate::Fault;
-use crate::effort::Effort;
-use crate::faults::Attribute;
-use crate::recovery::Reason;
+use crate::api::faults::Attribute;
+use crate::progress::Reason;
+use crate::progress::effort::Effort;
 use crate::world::Simulator;
 use highwater_base::text::lasting;
 use highwater_engine::vocabulary::Claim;

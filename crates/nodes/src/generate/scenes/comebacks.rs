@@ -6,7 +6,7 @@
 use super::races::TALK;
 use super::{Move, PROGRESS_MAX, Scenes};
 use crate::generate::rng::pick;
-use crate::summary::Summaries;
+use crate::generate::summary::Summaries;
 use crate::world::World;
 use crate::{Id, step};
 use highwater_engine::collections::Set;

@@ -4,7 +4,7 @@
 use super::races::TALK;
 use super::{Move, Scenes};
 use crate::generate::rng::{pick, weighted};
-use crate::summary::Summaries;
+use crate::generate::summary::Summaries;
 use crate::world::World;
 use crate::{Id, step};
 use highwater_engine::collections::Set;

@@ -21,7 +21,7 @@ mod style;
 pub(super) use style::{Plot, has_races};
 
 use super::Strategy;
-use crate::summary::Summaries;
+use crate::generate::summary::Summaries;
 use crate::world::{Simulator, World};
 use crate::{Action, Id, Request, Step, step};
 use comebacks::Comeback;

@@ -2,7 +2,7 @@
 
 use super::{Move, PROGRESS_MAX, Plot, Scenes};
 use crate::generate::rng::{next_timer, pick, vary, weighted};
-use crate::summary::Summaries;
+use crate::generate::summary::Summaries;
 use crate::world::{InFlight, World};
 use crate::{Action, Id, Request, Step, step};
 use highwater_engine::model::{Kind, Operation};

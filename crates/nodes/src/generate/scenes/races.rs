@@ -6,7 +6,7 @@
 use super::holds::{HoldCondition, Stream};
 use super::{Move, Scenes};
 use crate::generate::rng::{pick, weighted};
-use crate::summary::Summaries;
+use crate::generate::summary::Summaries;
 use crate::world::{InFlight, World};
 use crate::{Id, step};
 use highwater_engine::sim::MessageId;

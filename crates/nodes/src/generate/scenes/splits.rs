@@ -2,10 +2,10 @@
 
 use super::{Move, PROGRESS_MAX, Scenes};
 use crate::Id;
-use crate::faults::Attribute;
+use crate::api::faults::Attribute;
 use crate::generate::rng::{pick, weighted};
+use crate::generate::summary::Summaries;
 use crate::step;
-use crate::summary::Summaries;
 use crate::world::World;
 use highwater_engine::model::Kind;
 use highwater_engine::sim::MessageId;

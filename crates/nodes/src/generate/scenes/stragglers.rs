@@ -7,10 +7,10 @@
 //! A stale read needs a *forced election*: the others elect a leader and commit, and then the old leader gets a read.
 
 use super::{Move, Scenes};
-use crate::faults::Attribute;
+use crate::api::faults::Attribute;
 use crate::generate::rng::{pick, weighted};
-use crate::shape::mixed;
-use crate::summary::{NodeSummary, Summaries};
+use crate::generate::shape::mixed;
+use crate::generate::summary::{NodeSummary, Summaries};
 use crate::world::{InFlight, Wire, World};
 use crate::{Id, Step, step};
 use highwater_engine::model::Kind;

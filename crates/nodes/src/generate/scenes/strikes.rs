@@ -2,7 +2,7 @@
 //! back on.
 
 use super::{Move, Scenes};
-use crate::summary::{NodeSummary, Summaries};
+use crate::generate::summary::{NodeSummary, Summaries};
 use crate::world::World;
 use crate::{Fault, Id, Step, step};
 use highwater_base::dice::Dice;

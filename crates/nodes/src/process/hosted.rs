@@ -1,0 +1,113 @@
+//! Connects nodes in another process to the simulator.
+
+use crate::api::faults::Attribute;
+use crate::checks::FREE;
+use crate::process::declarations::{Draw, Hosted};
+use crate::world::World;
+use crate::world::setup::Role;
+use crate::{Fault, Io, Node, Nodes};
+use highwater_engine::model::Model;
+use highwater_invariants::PropertyId;
+
+impl Hosted {
+    /// Applies the description to a model that is otherwise complete.
+    pub fn describe<N: Node>(self, model: &mut Nodes<N>) {
+        let setup = &mut model.setup;
+        let roles = [&mut setup.replica].into_iter().chain(&mut setup.controller);
+        for (role, (actions, chooses)) in roles.zip(self.roles) {
+            *role = Role { actions, chooses, is_replayed: !self.reports_state, ..*role };
+        }
+        if let Some(log) = &mut setup.log {
+            log.epoch = self.epoch.unwrap_or(log.epoch);
+            log.is_zero_ambiguous = self.is_zero_ambiguous;
+        }
+        setup.lengths = self.lengths.clone().unwrap_or(N::LENGTHS);
+        setup.seeds = self.seeds;
+        setup.is_hosted = true;
+        // The leak is bounded, because a process runs only one program.
+        setup.declared = Box::leak(Box::new(self));
+    }
+
+    /// The model with one of [`Hosted::draws`].
+    ///
+    /// # Errors
+    /// The entry names no parameter, or a value that its parameter cannot have.
+    pub fn drawn<N: Node>(model: &Nodes<N>, draw: &Draw) -> Result<Nodes<N>, String> {
+        let mut model = model.clone();
+        let parameters = Nodes::parameters();
+        for (name, value) in draw {
+            let parameter = parameters.iter().find(|it| it.name() == name);
+            let parameter = parameter.ok_or_else(|| format!("there is no parameter {name:?}"))?;
+            parameter.set(&mut model, value).map_err(|why| format!("{name}: {why}"))?;
+        }
+        Ok(model)
+    }
+
+    #[inline]
+    pub(crate) fn features_of<'w>(&self, world: &'w World, host_index: usize) -> &'w [u64] {
+        self.features
+            .and_then(|of| world.hosts[host_index].process.node().map(of))
+            .unwrap_or_default()
+    }
+
+    pub(crate) fn properties(&self) -> impl Iterator<Item = PropertyId> {
+        let numbered = (FREE..).zip(&self.invariants);
+        numbered.map(|(number, &(name, statement))| PropertyId::new(number, name, statement))
+    }
+
+    /// Reports that the node has checked one of [`Hosted::invariants`], and how it is violated, if it is.
+    pub fn check<N: Node>(io: &mut Io<'_, N>, name: &str, violation: Option<&str>) {
+        let invariant = io.context.setup.declared.properties().find(|it| it.name() == name);
+        io.context.effects.checks.extend(invariant.map(|it| (it, violation.map(str::to_owned))));
+    }
+
+    /// The content of the node's disk.
+    pub fn disk<'i, N: Node>(io: &'i Io<'_, N>) -> Option<&'i N::Disk> {
+        io.disk.read()
+    }
+
+    /// In a restart, an incarnation number from 1. It exceeds that of every earlier process of the node that has sent a
+    /// message.
+    pub fn restart<N: Node>(io: &Io<'_, N>) -> Option<u64> {
+        io.context.effects.is_restart.then(|| io.context.shared.wire.next_id().0 + 1)
+    }
+
+    /// Whether this run ends with steady writes, or with a case of [`Nodes::responsive`].
+    pub fn ends_under_load<N: Node>(io: &Io<'_, N>) -> bool {
+        let stress = io.context.setup.stress;
+        stress == crate::progress::plan::Stress::Load || stress.case().is_some()
+    }
+
+    /// Whether a report shows this step.
+    pub fn is_told<N: Node>(io: &Io<'_, N>) -> bool {
+        io.context.story.is_some()
+    }
+
+    /// The names that [`Hosted::untested_faults`] can have.
+    pub fn reported_faults() -> Vec<&'static str> {
+        Fault::with(Attribute::Reported).map(Fault::name).collect()
+    }
+
+    /// Makes the present faults the model's defaults.
+    pub fn declare_faults<N: Node>(model: &mut Nodes<N>) {
+        model.setup.declared_faults = model.setup.faults;
+    }
+
+    /// Whether the messages of a link can arrive in any order.
+    #[doc(hidden)]
+    pub fn reorders<N: Node>(io: &Io<'_, N>) -> bool {
+        !io.context.setup.is_fifo()
+    }
+
+    /// The seed of the run.
+    pub fn seed<N: Node>(io: &Io<'_, N>) -> u32 {
+        io.context.setup.seed
+    }
+
+    /// The hidden inputs of a step: the node's clock in microseconds, the step's choice, and the number of the disk
+    /// operation that fails, or 0.
+    pub fn circumstances<N: Node>(io: &Io<'_, N>) -> (Option<u64>, u8, u8) {
+        let local = io.context.shared.local(io.id());
+        (local.clock, io.context.choice, local.failing)
+    }
+}

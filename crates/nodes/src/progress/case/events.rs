@@ -1,0 +1,142 @@
+//! The events of a case, before its clients come.
+
+use super::circumstances::is_whole;
+use crate::Id;
+use crate::progress::driver::healing::bring_up;
+use crate::progress::driver::{Delays, Driver, RequestKind, Snapshot};
+use crate::progress::judge::convergence::roles;
+use crate::progress::judge::quorum::{can_spare, draw_victim};
+use crate::progress::plan::{Case, Event, Harm};
+use crate::progress::scripts::Recovery;
+use crate::progress::{Halt, Reason, Verdict};
+use crate::world::{Simulator, World};
+use std::cmp::Reverse;
+
+/// The longest wait for a change, in ticks in which some node acts.
+const BUSY_TICKS_MAX: u64 = 1024;
+
+pub(super) enum Prelude {
+    /// If the only fault has hit a whole cluster, this has the moment before it.
+    Ready(Option<Box<Snapshot>>),
+    Ended(Verdict),
+}
+
+pub(super) fn play(
+    driver: &mut Driver<'_>,
+    recovery: &mut Recovery,
+    case: Case,
+) -> Result<Prelude, Halt> {
+    if driver.simulator.stress.keeps_faults() {
+        recovery.begin(driver);
+        keep_faults(driver)?;
+    }
+    let mut whole = None;
+    for event in case.events() {
+        match event {
+            Event::BelowMinimum => {}
+            Event::Latency(latency) => driver.state.delays = Delays::new(latency),
+            Event::Heal => driver.heal()?,
+            Event::Recover => {
+                if !driver.state.outage.is_none() {
+                    driver.heal()?;
+                }
+                if let Some(stall) = recovery.play(driver)? {
+                    return Ok(Prelude::Ended(Verdict::Violated(stall)));
+                }
+                if !recovery.check_end(driver) {
+                    return Ok(Prelude::Ended(Verdict::NotJudged(Reason::NotRecovered)));
+                }
+            }
+            Event::Write => ask_leader(driver, RequestKind::WRITE)?,
+            Event::Read => ask_leader(driver, RequestKind::READ)?,
+            Event::Wait(ticks) => (0..ticks).try_for_each(|_| driver.tick(true))?,
+            Event::Writes(ticks) => {
+                for _ in 0..ticks {
+                    ask_leader(driver, RequestKind::WRITE)?;
+                    driver.tick(true)?;
+                }
+            }
+            Event::Change => {
+                await_change(driver, true, |simulator, world| Some(roles(simulator, world)))?;
+            }
+            Event::Election => _ = await_change(driver, true, leader_with_epoch)?,
+            Event::Hit(target, harm) => {
+                let Some(victim) = draw_victim(driver, target, harm) else { continue };
+                let is_loss = matches!(harm, Harm::Down | Harm::Paused | Harm::CutOff);
+                whole = (is_loss && is_whole(driver)).then(|| Box::new(driver.snapshot()));
+                driver.harm(victim, harm)?;
+            }
+        }
+    }
+    Ok(Prelude::Ready(whole))
+}
+
+/// Lets the faults of the run last, as far as enough nodes are left, and ends the others.
+fn keep_faults(driver: &mut Driver<'_>) -> Result<(), Halt> {
+    let simulator = driver.simulator;
+    let shared = &driver.world().shared;
+    let down = shared.down - shared.stopped();
+    let paused = shared.paused;
+    let cuts_from = |from| shared.wire.cut_from(from).map(move |to| [from, to]);
+    let mut cuts: Vec<_> = simulator.ids().flat_map(cuts_from).collect();
+    let count = |cuts: &[[Id; 2]], node| cuts.iter().filter(|it| it.contains(&node)).count();
+    let mut nodes: Vec<_> = Id::all(simulator.nodes).collect();
+    highwater_base::sort::by_key(&mut nodes, |&it| Reverse(count(&cuts, it)));
+    for node in nodes {
+        let harm = if down.contains(&node) {
+            Harm::Down
+        } else if paused.contains(&node) {
+            Harm::Paused
+        } else if count(&cuts, node) > 0 {
+            Harm::CutOff
+        } else {
+            continue;
+        };
+        if can_spare(driver, node) {
+            driver.state.outage.add(node, harm);
+            cuts.retain(|it| !it.contains(&node));
+        }
+    }
+    bring_up(driver.executor, driver.state.outage.nodes())?;
+    let mut cut_off = driver.state.outage.each().filter(|&(_, harm)| harm == Harm::CutOff);
+    cut_off.try_for_each(|(node, harm)| driver.harm(node, harm))
+}
+
+fn ask_leader(driver: &mut Driver<'_>, kind: RequestKind) -> Result<(), Halt> {
+    let leader = driver.leader();
+    if driver.world().runs(leader) {
+        driver.send(kind, leader, None)?;
+    }
+    Ok(())
+}
+
+fn leader_with_epoch(simulator: Simulator<'_>, world: &World) -> Option<impl PartialEq + use<>> {
+    match world.assignment(simulator) {
+        Some(assignment) => Some((assignment.leader?, assignment.epoch)),
+        None => world.leader(simulator).map(|(leader, log)| (leader.into(), log.epoch)),
+    }
+}
+
+/// Waits for three timeouts, or until `observe` shows something new. Returns whether it has.
+pub(super) fn await_change<T: PartialEq>(
+    driver: &mut Driver<'_>,
+    has_jitter: bool,
+    observe: fn(Simulator<'_>, &World) -> Option<T>,
+) -> Result<bool, Halt> {
+    let before = observe(driver.simulator, driver.world());
+    let end = driver.now() + 3 * driver.longest_timeout();
+    let mut busy_ticks = 0;
+    while driver.now() < end && busy_ticks < BUSY_TICKS_MAX {
+        let busy_steps = driver.state.busy_steps;
+        driver.advance(end - driver.now(), has_jitter)?;
+        if driver.state.busy_steps == busy_steps {
+            continue;
+        }
+        busy_ticks += 1;
+        let now = observe(driver.simulator, driver.world());
+        if now.is_some() && now != before {
+            return Ok(true);
+        }
+    }
+    Ok(false)
+}

@@ -1,0 +1,113 @@
+//! Runs on in a copy of the cluster, to tell a long wait from an endless one.
+
+use super::lone::ask_each_node;
+use super::trial::{End, Trial};
+use crate::Id;
+use crate::progress::Stall;
+use crate::progress::clients::Streams;
+use crate::progress::driver::{Delays, Snapshot};
+use crate::progress::effort::Effort;
+use crate::progress::judge::Failure;
+use crate::progress::plan::Workload;
+use crate::world::{Simulator, World};
+use std::collections::BTreeSet;
+
+/// Number of timeouts for which a report follows a wait.
+const TIMEOUTS_MAX: u64 = 256;
+
+/// The further time that a wait may take to end under load, in delays of a message.
+const MARGIN: u64 = 8;
+
+/// The ticks until the repair of some log advances, without clients. `None` if the replicas only repeat their messages.
+pub(super) fn ticks_until_repair_shows(trial: &mut Trial<'_, '_>) -> Option<u64> {
+    let began = trial.core.now;
+    let forecast = trial.fork().play(|copy| {
+        copy.history.settling.grant(Some(copy.core.bounds.settle_max));
+        let mut seen = BTreeSet::new();
+        let mut last_news = began;
+        while !copy.is_settled() && copy.core.now < last_news + copy.core.bounds.answer {
+            copy.tick()?;
+            if copy.history.settling.stalled() == 0 {
+                return Ok(Some(copy.core.now - began));
+            }
+            let wire = &copy.driver.world().shared.wire;
+            for message in wire.messages().filter(|it| ![it.from, it.to].contains(&Id::CONTROLLER))
+            {
+                if seen.insert((message.from, message.to, wire.content(message).digest(false))) {
+                    last_news = copy.core.now;
+                }
+            }
+        }
+        Ok(None)
+    });
+    forecast.flatten()
+}
+
+/// The further ticks after which a stall of `responsive` ends by itself, if it does. `world` is its last state.
+pub(crate) fn ticks_until_wait_ends(
+    simulator: Simulator<'_>,
+    world: &World,
+    stall: Stall,
+) -> Option<u64> {
+    let Stall::Unresponsive { failure, outage, latency, workload, bounds, .. } = stall else {
+        return None;
+    };
+    // A longer timeout would only make a slow node slower.
+    if matches!(failure, Failure::LeavesIsr(_)) || outage.has_slow_node() {
+        return None;
+    }
+    let run_on = |load, latest| {
+        let mut snapshot = Snapshot::new(simulator, world.clone());
+        snapshot.state.outage = outage;
+        if let Failure::Unanswered(sent) = failure {
+            // If no leader is shown, the load must stay at this node.
+            snapshot.state.requests.writer = sent.node;
+        }
+        snapshot.state.delays = Delays::new(latency);
+        snapshot.state.budget.steps = Effort::of(&simulator).watched_steps;
+        snapshot.play(simulator, |driver| {
+            await_end(&mut Trial::new(driver, None), failure, load, latest)
+        })
+    };
+    let ticks = run_on(None, TIMEOUTS_MAX * bounds.timeout)?;
+    if workload.is_load() && ticks <= bounds.answer {
+        // It may have ended only because the load has.
+        return run_on(Some(workload), ticks + MARGIN * u64::from(latency.ticks));
+    }
+    Some(ticks)
+}
+
+/// Returns the time at which a failure has ended.
+fn await_end(
+    trial: &mut Trial<'_, '_>,
+    failure: Failure,
+    load: Option<Workload>,
+    latest: u64,
+) -> Result<u64, End> {
+    let committed = trial.core.replicas.committed_values();
+    let mut streams = load.map(|workload| Streams::start(trial.driver, workload));
+    while trial.core.now < latest {
+        if let Some(streams) = &mut streams {
+            streams.send(trial.driver, &trial.core)?;
+            trial.advance(1)?;
+            streams.take_answers(trial.driver, &trial.core, 1);
+        } else {
+            trial.tick()?;
+        }
+        let has_ended = match (failure.request(), failure, &streams) {
+            (Some(request), ..) => !trial.driver.world().shared.clients.is_open(request),
+            (_, Failure::Refused(_), Some(streams)) => {
+                streams.attempts().all(|it| it.served.is_some())
+            }
+            (_, Failure::Refused(kind), None) => {
+                trial.driver.state.requests.abandon();
+                ask_each_node(trial, kind, true).is_ok()
+            }
+            _ => trial.core.require_replicas(committed, true).is_ok(),
+        };
+        if has_ended {
+            return Ok(trial.core.now);
+        }
+    }
+    Err(failure.into())
+}

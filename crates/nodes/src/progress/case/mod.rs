@@ -1,0 +1,64 @@
+//! Plays a case of `responsive`: its last events, and then a [trial] with its clients.
+
+mod circumstances;
+mod events;
+mod forecast;
+mod load;
+mod lone;
+mod rehearsal;
+mod short_timers;
+mod steady;
+mod trial;
+mod twin;
+
+pub(crate) use forecast::ticks_until_wait_ends;
+
+use super::driver::{Driver, Outage};
+use super::judge::stall::Wait;
+use super::scripts::Recovery;
+use super::{Halt, Stall, Verdict};
+use crate::progress::plan::{Case, Event, Workload};
+use events::Prelude;
+use trial::Trial;
+
+/// Plays a case from the end of the run on. The usual recovery follows, with its checks of safety. Returns the verdict,
+/// and the faults under which the clients began.
+pub(super) fn play(
+    driver: &mut Driver<'_>,
+    recovery: &mut Recovery,
+    case: Case,
+) -> Result<(Verdict, Outage), Halt> {
+    let whole = match events::play(driver, recovery, case)? {
+        Prelude::Ready(whole) => whole,
+        Prelude::Ended(verdict) => return Ok((verdict, Outage::default())),
+    };
+    let outage = driver.state.outage;
+    let workload = case.workload;
+    let has_requests =
+        workload != Workload::NoClients || driver.world().shared.clients.taken().next().is_some();
+    if case.events().last() == Some(Event::Recover) && !has_requests {
+        return Ok((Verdict::Held, outage));
+    }
+    driver.end_drift()?;
+    let mut trial = Trial::new(driver, whole.as_deref());
+    let verdict = trial.judge(|trial| match workload {
+        Workload::NoClients => Ok(None),
+        _ if workload.is_load() => steady::play(trial, workload, None),
+        _ => lone::play(trial, workload),
+    })?;
+    let verdict = match verdict {
+        Verdict::Held => Verdict::Held,
+        Verdict::NotJudged(reason) => Verdict::NotJudged(reason),
+        Verdict::Violated(failure) => {
+            let bounds = trial.core.bounds;
+            let outage = driver.state.outage;
+            let wait = Wait::of(driver.simulator, driver.world(), outage.nodes());
+            let latency = case.latency();
+            let stall = Stall::Unresponsive { failure, outage, latency, workload, bounds, wait };
+            recovery.ticks = driver.now();
+            return Ok((Verdict::Violated(stall), outage));
+        }
+    };
+    driver.heal()?;
+    Ok((recovery.play(driver)?.map_or(verdict, Verdict::Violated), outage))
+}

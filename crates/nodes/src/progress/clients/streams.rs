@@ -1,0 +1,121 @@
+//! Clients that keep sending.
+
+use super::{Client, kinds};
+use crate::progress::Halt;
+use crate::progress::driver::{Driver, RequestKind, Requests};
+use crate::progress::judge::{Attempts, Core};
+use crate::progress::plan::Workload;
+
+/// Number of readers, and of writers, in [`Workload::Busy`].
+const BUSY_CLIENTS: usize = 3;
+
+/// The client that asks any node at any level, and the mean number of rounds between its requests.
+const PROBE: usize = usize::MAX;
+const PROBE_ROUNDS: u32 = 4;
+
+pub(in crate::progress) struct Streams {
+    workload: Workload,
+    kinds: Vec<RequestKind>,
+    streams: Vec<Stream>,
+}
+
+/// The strong writes, or the strong reads. They go to the node that serves. Back-pressure may starve one client, so the
+/// success of any counts.
+struct Stream {
+    client: Client,
+    /// The shortest time to a success.
+    fastest: Option<u64>,
+}
+
+impl Streams {
+    /// Earlier clients give up on their requests.
+    pub fn start(driver: &mut Driver<'_>, workload: Workload) -> Self {
+        driver.state.requests.abandon();
+        let leader = driver.leader();
+        let kinds = kinds(&driver.simulator, workload);
+        let stream =
+            |&kind| Stream { client: Client::new(kind, leader, driver.now()), fastest: None };
+        let streams = kinds.iter().filter(|it| it.level.is_none()).map(stream).collect();
+        Self { workload, kinds, streams }
+    }
+
+    pub fn attempts(&self) -> impl Iterator<Item = Attempts> + Clone {
+        self.streams.iter().map(|it| it.client.attempts)
+    }
+
+    /// Sends one round of requests.
+    pub fn send(&self, driver: &mut Driver<'_>, core: &Core) -> Result<(), Halt> {
+        for (number, stream) in self.streams.iter().enumerate() {
+            let Client { attempts, node, resumes_at } = stream.client;
+            for _ in 0..self.room(number, driver, core) {
+                let can_ask = core.serving.contains(&node) && driver.world().runs(node);
+                if core.now >= resumes_at && can_ask {
+                    driver.send(attempts.kind, node, Some(number))?;
+                }
+            }
+        }
+        self.probe(driver, core)
+    }
+
+    /// The number of requests that a stream sends in this round.
+    fn room(&self, number: usize, driver: &Driver<'_>, core: &Core) -> usize {
+        let Stream { client, fastest } = &self.streams[number];
+        let mut open = driver.state.requests.open.iter().filter(|it| it.client == Some(number));
+        if self.workload == Workload::Busy {
+            return BUSY_CLIENTS.saturating_sub(open.count());
+        }
+        let usual =
+            fastest.unwrap_or(core.bounds.timeout / 4) + driver.state.delays.latency.jitter();
+        // A queue that moves, but grows, shows that the protocol is at its capacity.
+        let is_queued = open.next().is_some_and(|oldest| {
+            oldest.waits_since > oldest.at
+                && client.attempts.served <= Some(oldest.at)
+                && core.now - oldest.at > 2 * usual
+        });
+        usize::from(!is_queued)
+    }
+
+    fn probe(&self, driver: &mut Driver<'_>, core: &Core) -> Result<(), Halt> {
+        let is_free = driver.state.requests.awaited().all(|it| it.client != Some(PROBE));
+        if is_free && driver.state.dice.chance(1, PROBE_ROUNDS) {
+            let index = driver.state.dice.below(core.serving.len() as u32) as usize;
+            if let Some(node) = core.serving.iter().nth(index).filter(|&it| driver.world().runs(it))
+            {
+                let kind = driver.state.dice.pick(&self.kinds);
+                driver.send(kind, node, Some(PROBE))?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Does not count these ticks, in which the clients pause.
+    pub fn postpone(&mut self, ticks: u64, requests: &mut Requests, now: u64) {
+        for sent in &mut requests.open {
+            sent.waits_since = now.min(sent.waits_since + ticks);
+        }
+        for stream in &mut self.streams {
+            stream.client.attempts.since += ticks;
+        }
+    }
+
+    pub fn take_answers(&mut self, driver: &mut Driver<'_>, core: &Core, pace: u64) {
+        for (sent, serves) in std::mem::take(&mut driver.state.requests.answered) {
+            let stream = self.streams.iter_mut().find(|it| it.client.attempts.kind == sent.kind);
+            let Some(Stream { client, fastest }) = stream else { continue };
+            if serves {
+                client.note_success(sent.at, core.now);
+                if sent.client != Some(PROBE) {
+                    client.node = sent.node;
+                }
+                *fastest = Some(fastest.unwrap_or(u64::MAX).min(core.now - sent.at));
+            } else if sent.node == client.node && core.now >= client.resumes_at {
+                client.back_off(core, pace, &mut driver.state.dice);
+            }
+        }
+        for Stream { client, .. } in &mut self.streams {
+            if !core.serving.contains(&client.node) {
+                client.turn_to_next(core.serving);
+            }
+        }
+    }
+}

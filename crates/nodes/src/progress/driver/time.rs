@@ -1,0 +1,206 @@
+//! Time in a healthy cluster: each message takes its [delay](super::delays), and timers are punctual.
+
+use super::delays::{Schedule, slow_delay};
+use super::{Driver, Halt};
+use crate::world::setup::Setup;
+use crate::world::{InFlight, TICK, World};
+use crate::{Fault, Id, Step};
+use highwater_engine::collections::Set;
+use highwater_engine::sim::MessageId;
+
+/// Number of times that a timer of 0 ticks fires in one tick. It may stand for a sync, which would otherwise limit a node
+/// to one sync in a tick. But it may also set itself again forever.
+const TIMER_ROUNDS_MAX: u32 = 8;
+
+/// With a latency, the longest timeout counts as at least this number of messages in a row.
+const HOPS_PER_TIMEOUT: u64 = 8;
+
+/// The longest timeout of these nodes: that of their timers, unless the model states it.
+pub(crate) fn longest_timeout(setup: &Setup, world: &World, nodes: Set<Id>, latency: u16) -> u64 {
+    let mut least = setup.stated_timeout();
+    if latency > 1 {
+        least = least.max(HOPS_PER_TIMEOUT * u64::from(latency));
+    }
+    if setup.longest_timeout.is_some() {
+        return least;
+    }
+    let timers = nodes.into_iter().flat_map(|it| &world.hosts[setup.host_index(it)].timers.set);
+    timers.map(|it| it.ticks.into()).fold(least, u64::max)
+}
+
+#[inline]
+fn can_arrive(world: &World, message: &InFlight) -> bool {
+    world.runs(message.to) && !world.shared.wire.is_cut(message.from, message.to)
+}
+
+impl Driver<'_> {
+    pub const fn now(&self) -> u64 {
+        self.state.ticks
+    }
+
+    /// Of the core alone: a node that is cut off may back off for ever.
+    pub fn longest_timeout(&mut self) -> u64 {
+        let core = self.simulator.all() - self.state.outage.nodes();
+        let latency = self.state.delays.latency.ticks;
+        longest_timeout(&self.simulator, self.executor.world(), core, latency)
+    }
+
+    pub fn end_drift(&mut self) -> Result<(), Halt> {
+        if self.world().shared.clocks.as_ref().is_some_and(|it| !it.slow.is_empty()) {
+            self.take(Step::Drift { slow: Set::new() })?;
+        }
+        Ok(())
+    }
+
+    /// A late timer is a fault. But equal timers would split the votes for ever, so with `has_jitter`, a timer may take
+    /// a quarter longer.
+    pub fn tick(&mut self, has_jitter: bool) -> Result<(), Halt> {
+        let schedule = self.schedule();
+        self.state.ticks += 1;
+        if self.simulator.factories.simulation.is_some() {
+            return self.take(Step::Tick).map(drop);
+        }
+        let shared = &mut self.executor.world().shared;
+        shared.now += 1;
+        if shared.clocks.is_some() {
+            self.state.clock_lag += TICK;
+        }
+        if let Some(schedule) = schedule {
+            self.deliver_each(&schedule.due)?;
+        } else {
+            let in_flight = self.deliverable();
+            self.deliver(in_flight)?;
+        }
+        for round in 0..TIMER_ROUNDS_MAX {
+            if !self.fire_due_timers(has_jitter, round)? {
+                break;
+            }
+        }
+        if self.state.clock_lag >= TICK {
+            self.state.clock_lag -= TICK;
+            self.take(Step::Wait { ticks: 1 })?;
+        }
+        self.drop_backlog()
+    }
+
+    /// Passes one tick, or else up to `most` ticks in which nothing happens.
+    pub fn advance(&mut self, most: u64, has_jitter: bool) -> Result<(), Halt> {
+        let idle = if most > 1 { self.idle_ticks().min(most) } else { 0 };
+        if idle <= 1 {
+            return self.tick(has_jitter);
+        }
+        let ticks = u16::try_from(idle).unwrap_or(u16::MAX);
+        self.state.ticks += u64::from(ticks);
+        self.world().shared.now += u64::from(ticks);
+        if self.world().shared.clocks.is_some() {
+            self.take(Step::Wait { ticks })?;
+        }
+        Ok(())
+    }
+
+    /// The number of ticks before the next one with a message or a timer.
+    fn idle_ticks(&mut self) -> u64 {
+        if self.simulator.factories.simulation.is_some() {
+            return 0;
+        }
+        let without_messages = match self.schedule() {
+            Some(schedule) => schedule.idle_ticks,
+            None if self.deliverable() > 0 => return 0,
+            None => u64::MAX,
+        };
+        let time = self.executor.world().time_until_timer(&self.simulator);
+        without_messages.min(time.saturating_sub(self.state.clock_lag + 1) / TICK)
+    }
+
+    /// `None` if all messages arrive in the next tick.
+    fn schedule(&mut self) -> Option<Schedule> {
+        if self.state.outage.has_slow_node() {
+            // The longest timer may be set only later, as by a new leader.
+            let ticks = slow_delay(self.longest_timeout());
+            self.state.delays.slow_ticks = self.state.delays.slow_ticks.max(ticks);
+        } else if self.state.delays.latency.ticks == 1 {
+            return None;
+        }
+        let world = &*self.executor.world();
+        let messages = world.shared.wire.messages().filter(|it| can_arrive(world, it));
+        let state = &mut self.state;
+        Some(state.delays.schedule(messages, state.ticks, state.outage.slow(), &mut state.dice))
+    }
+
+    fn deliver_each(&mut self, messages: &[MessageId]) -> Result<(), Halt> {
+        for &id in messages {
+            let world = &*self.executor.world();
+            let message = world.shared.wire.messages().find(|it| it.id == id);
+            // A receiver may have stopped.
+            if let Some(message) = message.filter(|it| can_arrive(world, it)) {
+                self.state.delays.note_arrival(message, self.state.ticks);
+                let step = world.delivery(message);
+                self.take(step)?;
+            }
+        }
+        Ok(())
+    }
+
+    /// The number of messages in flight that can arrive.
+    pub fn deliverable(&mut self) -> usize {
+        let world = &*self.executor.world();
+        let wire = &world.shared.wire;
+        if world.shared.down.is_empty() && self.state.outage.is_none() {
+            wire.len()
+        } else {
+            wire.messages().filter(|it| can_arrive(world, it)).count()
+        }
+    }
+
+    /// Delivers this number of messages, the oldest first.
+    #[inline]
+    pub fn deliver(&mut self, messages: usize) -> Result<(), Halt> {
+        for _ in 0..messages {
+            let world = self.world();
+            // A receiver may have stopped.
+            let Some(oldest) = world.shared.wire.messages().find(|it| can_arrive(world, it)) else {
+                break;
+            };
+            let step = world.delivery(oldest);
+            self.take(step)?;
+        }
+        Ok(())
+    }
+
+    /// Returns whether there were any.
+    fn fire_due_timers(&mut self, has_jitter: bool, round: u32) -> Result<bool, Halt> {
+        let setup = self.simulator.setup;
+        let mut has_fired = false;
+        for (node, name) in self.executor.world().due_timers(setup, self.state.clock_lag) {
+            let world = &*self.executor.world();
+            let mut timers = world.hosts[setup.host_index(node)].timers.set.iter().enumerate();
+            if let Some((index, timer)) = timers.find(|(_, it)| it.name == name)
+                && let Some(time) = world.due_within(node, timer, self.state.clock_lag)
+            {
+                let slack = u64::from(timer.ticks / 4).saturating_sub(world.lateness(node, timer));
+                let may_wait = has_jitter && slack > 0;
+                if may_wait && (round > 0 || !self.state.dice.chance(1, 1 + slack as u32)) {
+                    continue;
+                }
+                self.state.clock_lag -= time;
+                has_fired = true;
+                let step = world.timeout(setup, node, index);
+                self.take(step)?;
+            }
+        }
+        Ok(has_fired)
+    }
+
+    /// Loses the messages to paused nodes, as their full buffers would.
+    fn drop_backlog(&mut self) -> Result<(), Halt> {
+        while !self.world().shared.paused.is_empty() && self.simulator.faults.has(Fault::Drop) {
+            let shared = &self.world().shared;
+            let Some(it) = shared.wire.messages().find(|it| shared.paused.contains(&it.to)) else {
+                break;
+            };
+            let step = Step::Drop { from: it.from, to: it.to, message: shared.wire.name(it) };
+            self.take(step)?;
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,104 @@
+//! How much the tests of progress may cost, for each kind of nodes.
+
+use crate::world::setup::Setup;
+
+/// The most rounds of accepted requests without a whole window of good service, and the most rounds of pauses.
+pub(crate) const ROUNDS_MAX: u64 = 8192;
+
+/// Number of rounds in a window of a thin load.
+pub(crate) const THIN_ROUNDS: u64 = 24;
+
+/// The shares of the stresses, and their limits. Periods are primes, so that each strategy gets each stress.
+pub(crate) struct Effort {
+    /// Load, and each kind of failover, get one in this number of runs.
+    pub script_period: u64,
+    /// The share of cases. The first runs have more, so that a short search has all kinds.
+    pub cases: &'static [Share],
+    /// One in this number of cases has an outage of several hundred writes.
+    pub long_outage_period: u64,
+    /// Whether most guided runs leave out recovery.
+    pub skips_recovery: bool,
+    /// Whether a drawn `load` need not outlast idle timers.
+    pub skips_idle_timers: bool,
+    /// The longest window in which clients send in every tick. The time of a load grows with the square of its length.
+    pub dense_window: u64,
+    /// The steps for which a longer window is followed, or a wait after its bound.
+    pub watched_steps: u32,
+    /// The rounds of requests, and the steps, that may go into confirming a suspected stall. Each run beside a slow
+    /// follower has as many steps.
+    pub suspect_rounds: u64,
+    pub suspect_steps: u32,
+}
+
+/// From a run on, one in `period` has a case.
+pub(crate) struct Share {
+    pub from: u64,
+    pub period: u64,
+}
+
+/// Nodes in Rust.
+const MODEL: Effort = Effort {
+    script_period: 67,
+    cases: &[Share { from: 0, period: 3 }, Share { from: 256, period: 29 }],
+    long_outage_period: 61,
+    skips_recovery: false,
+    skips_idle_timers: false,
+    dense_window: 512,
+    watched_steps: 100_000,
+    suspect_rounds: 4096,
+    suspect_steps: 1_000_000,
+};
+
+/// Real code in this process, or a program that reports its states.
+const CODE: Effort = Effort {
+    dense_window: 192,
+    watched_steps: 8000,
+    suspect_rounds: 1280,
+    suspect_steps: 30_000,
+    ..MODEL
+};
+
+/// Without a controller, runs are much shorter than a case.
+const RARER_CASES: &[Share] = &[
+    Share { from: 0, period: 3 },
+    Share { from: 256, period: 29 },
+    Share { from: 4096, period: 151 },
+];
+const MODEL_WITHOUT_CONTROLLER: Effort = Effort { cases: RARER_CASES, ..MODEL };
+const CODE_WITHOUT_CONTROLLER: Effort = Effort { cases: RARER_CASES, ..CODE };
+
+/// A program that keeps instances. It has few runs, and recovery takes half of their time.
+const PROGRAM: Effort = Effort {
+    script_period: 23,
+    cases: &[Share { from: 0, period: 3 }, Share { from: 64, period: 19 }],
+    long_outage_period: 31,
+    skips_recovery: true,
+    skips_idle_timers: true,
+    ..CODE
+};
+
+/// A program that asks for few cases. One takes as long as ten runs of Kafka's code.
+const FEW_CASES: &[Share] = &[Share { from: 0, period: 47 }];
+const CODE_WITH_FEW_CASES: Effort = Effort { cases: FEW_CASES, ..CODE };
+const PROGRAM_WITH_FEW_CASES: Effort = Effort { cases: FEW_CASES, ..PROGRAM };
+
+impl Effort {
+    pub const fn of(setup: &Setup) -> &'static Self {
+        if setup.keeps_instances() {
+            return if setup.declared.has_few_cases { &PROGRAM_WITH_FEW_CASES } else { &PROGRAM };
+        }
+        let is_code = setup.is_hosted || setup.replica.is_replayed;
+        match (is_code, setup.controller.is_some()) {
+            _ if setup.declared.has_few_cases => &CODE_WITH_FEW_CASES,
+            (true, true) => &CODE,
+            (true, false) => &CODE_WITHOUT_CONTROLLER,
+            (false, true) => &MODEL,
+            (false, false) => &MODEL_WITHOUT_CONTROLLER,
+        }
+    }
+
+    /// The period of cases around this run.
+    pub fn case_period(&self, run: u64) -> u64 {
+        self.cases.iter().rfind(|share| share.from <= run).expect("the first is from 0").period
+    }
+}

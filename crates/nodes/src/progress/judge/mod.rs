@@ -1,0 +1,143 @@
+//! Judges the claim `responsive`: once a healthy core has had time to settle, it answers, serves and replicates.
+//!
+//! The time to settle is generous, and most runs need little of it. So a case holds as soon as service has been good for
+//! a while. A [`Failure`] counts only if it also happens after that whole time, and has no [`excuse`].
+//!
+//! This module reads observations, and takes no steps.
+
+mod bounds;
+pub(super) mod convergence;
+mod core;
+mod failure;
+pub(super) mod quorum;
+mod recovered;
+mod settling;
+pub(super) mod stall;
+#[cfg(test)]
+mod tests;
+mod window;
+
+pub(super) use self::core::{Attempts, Core};
+pub(crate) use bounds::{Bounds, wait_beside_slow_follower};
+pub(crate) use failure::{Delay, Failure};
+pub(crate) use recovered::Recovered;
+pub(super) use settling::Settling;
+pub(crate) use stall::Stall;
+pub(super) use window::Window;
+
+use crate::Id;
+use highwater_engine::collections::Set;
+
+/// The result of a stress. Only `Held` counts as a test of its claim.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Verdict<V = Stall> {
+    Held,
+    Violated(V),
+    NotJudged(Reason),
+}
+
+impl Verdict<Failure> {
+    /// The verdict on a case that has left something open on its way.
+    pub(super) fn despite(self, gap: Option<Reason>) -> Self {
+        match (self, gap) {
+            (Self::Held, Some(gap)) => Self::NotJudged(gap),
+            (Self::NotJudged(reason), Some(gap)) => Self::NotJudged(reason.max(gap)),
+            _ => self,
+        }
+    }
+}
+
+/// Why a stress has shown less than the model claims. Of several reasons, the last in this list counts.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub(crate) enum Reason {
+    // The excuses of a protocol.
+    /// The healthy nodes are too few, or none of them may lead.
+    SmallCore,
+    /// One-way faults are claimed only of followers.
+    OneWayLeader,
+    /// So is slowness.
+    SlowLeader,
+    /// A damaged node may need an absent one for its repair.
+    Damaged,
+
+    // The limits of a case.
+    /// The recovery among its events has not ended.
+    NotRecovered,
+    /// Too many messages wait for a paused node.
+    Backlog,
+    /// The clients have paused for most of the time, because a replica trails.
+    Saturated,
+    /// Service was good, but was not followed for as long as the timeouts need.
+    LongWindow,
+    /// A run beside a slow follower was too long, or its twin did not serve.
+    NotCompared,
+    /// Service fails, but the load has ended before the bounds. Such a run is undecided.
+    SuspectedStall,
+
+    // The limits of the scripts.
+    NotWhole,
+    TooFewLeft,
+    LongLoad,
+    IdleTimer,
+}
+
+/// How the clients of a case have fared.
+pub(super) enum Observation {
+    Served,
+    Failed(Failure, Circumstances),
+    Incomplete(Reason),
+}
+
+/// All that may excuse a core.
+#[derive(Clone, Copy)]
+pub(super) struct Circumstances {
+    pub has_quorum: bool,
+    pub candidate: Candidate,
+    /// Whether the only fault has hit a whole, calm cluster.
+    pub has_lost_one_of_whole: bool,
+    /// Whether the model claims answers even from too few nodes.
+    pub answers_below_minimum: bool,
+    pub damaged: Set<Id>,
+    /// The nodes with lasting faults, and those that have stopped over damaged data.
+    pub absent: Set<Id>,
+}
+
+/// Who leads or may be elected, by the protocol's own account.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum Candidate {
+    Healthy,
+    OneWay,
+    Slow,
+    Nobody,
+}
+
+pub(super) fn verdict(observation: &Observation) -> Verdict<Failure> {
+    match *observation {
+        Observation::Served => Verdict::Held,
+        Observation::Incomplete(reason) => Verdict::NotJudged(reason),
+        Observation::Failed(failure, circumstances) => {
+            excuse(failure, circumstances).map_or(Verdict::Violated(failure), Verdict::NotJudged)
+        }
+    }
+}
+
+/// Every reason for which a settled core may fail its clients.
+pub(super) fn excuse(failure: Failure, circumstances: Circumstances) -> Option<Reason> {
+    let Circumstances { damaged, absent, candidate, .. } = circumstances;
+    let is_damaged = failure.node().is_some_and(|node| damaged.contains(&node));
+    if is_damaged && !absent.is_empty() {
+        return Some(Reason::Damaged);
+    }
+    let is_silence = matches!(failure, Failure::Unanswered(_) | Failure::Forgotten(..));
+    if is_silence && !is_damaged && circumstances.answers_below_minimum {
+        return None;
+    }
+    match candidate {
+        _ if !circumstances.has_quorum => Some(Reason::SmallCore),
+        Candidate::OneWay => Some(Reason::OneWayLeader),
+        Candidate::Slow => Some(Reason::SlowLeader),
+        // Earlier faults may have shrunk the ISR. Without any, the protocol has done that to itself.
+        Candidate::Nobody if !circumstances.has_lost_one_of_whole => Some(Reason::SmallCore),
+        Candidate::Nobody | Candidate::Healthy => None,
+    }
+}

@@ -1,0 +1,169 @@
+//! Draws the stress of each run of a search.
+
+use crate::Fault;
+use crate::progress::effort::Effort;
+use crate::progress::plan::{Case, Event, Harm, Latency, Spread, Stress, Target, Workload};
+use crate::world::setup::Setup;
+use highwater_base::dice::Dice;
+
+/// The first run of each period that may have a script.
+const FIRST_SCRIPT: u64 = 2;
+
+/// One in this number of the other runs waits for its open requests, which costs next to nothing.
+const EARLIER_REQUESTS_PERIOD: u64 = 7;
+
+/// The number of the first case with a long outage.
+const FIRST_LONG_OUTAGE: u64 = 13;
+
+/// Without reads, the last of this number of cases has no clients.
+const IDLE_PERIOD: u64 = 5;
+
+/// One in this number of loads has a slow follower, and no other fault.
+const SLOW_PERIOD: u64 = 4;
+
+/// Of this number of cases, six have a latency.
+const LATENCY_PERIOD: u64 = 11;
+
+impl Stress {
+    /// The stress of a sequence, given the model's. It takes nothing from `rng`, so the run's steps stay the same.
+    pub fn of_sequence(self, setup: &Setup, rng: &Dice, index: u64) -> Self {
+        let drawn = |turn| {
+            let mut dice = Dice::new(rng.clone().below(u32::MAX).into(), index);
+            Self::Case(case(setup, turn, &mut dice))
+        };
+        if self != Self::None {
+            return if self == Self::AnyCase { drawn(index) } else { self };
+        }
+        let effort = Effort::of(setup);
+        match Self::reserved(effort, index) {
+            stress if stress.lacks(setup).is_some() => Self::None,
+            Self::AnyCase => drawn(index / effort.case_period(index)),
+            stress => stress,
+        }
+    }
+
+    /// The only stress that a run may have. That depends on no claim, so one claim takes no runs from another.
+    fn reserved(effort: &Effort, index: u64) -> Self {
+        let has_case = |index: u64| index % effort.case_period(index) == 1;
+        if has_case(index) {
+            return Self::AnyCase;
+        }
+        let first = index - index % effort.script_period + FIRST_SCRIPT;
+        let free = (first..=index).filter(|&it| !has_case(it));
+        let mut scripts = [Self::Load, Self::LeaderDies, Self::FollowerDies].into_iter().zip(free);
+        match scripts.find(|&(_, run)| run == index) {
+            Some((script, _)) => script,
+            None if index.is_multiple_of(EARLIER_REQUESTS_PERIOD) => {
+                Self::Case(Case::new([Event::Recover], Workload::NoClients))
+            }
+            None => Self::None,
+        }
+    }
+}
+
+/// Draws case number `turn`.
+fn case(setup: &Setup, turn: u64, dice: &mut Dice) -> Case {
+    // With reads, `lone-read` tests the catch-up without writes.
+    let is_idle =
+        !setup.has_reads && setup.must_catch_up() && turn % IDLE_PERIOD == IDLE_PERIOD - 1;
+    let is_long =
+        setup.log.is_some() && turn % Effort::of(setup).long_outage_period == FIRST_LONG_OUTAGE;
+    let workload = if is_idle { Workload::Idle } else { workload(setup, turn) };
+    let is_slow = setup.has_slow_followers() && workload.is_load() && turn % SLOW_PERIOD == 1;
+    let mut events = if is_long {
+        let writes = Event::Writes(dice.within(&(130..=200)) as u8);
+        outage(setup, &[writes, writes], dice)
+    } else if is_idle && dice.chance(3, 4) {
+        let writes = Event::Writes(dice.pick(&[1, 1, 2, 12]));
+        outage(setup, &[writes], dice)
+    } else if is_slow {
+        let follower = dice.pick(&[Target::Follower, Target::OtherFollower]);
+        vec![Event::Recover, Event::Hit(follower, Harm::Slow)]
+    } else {
+        events(setup, dice)
+    };
+    events.retain(|it| it.lacks_claim(setup).is_none() && it.lacks_fault(setup).is_none());
+    // A latency widens the bound beside a slow follower, so fewer such cases have one.
+    if let Some(latency) = latency(setup, turn, dice)
+        && (!is_slow || dice.chance(1, 2))
+    {
+        events.insert(0, Event::Latency(latency));
+    }
+    Case::new(events, workload)
+}
+
+fn latency(setup: &Setup, turn: u64, dice: &mut Dice) -> Option<Latency> {
+    let longest = setup.latency.filter(|&it| it > 1)?;
+    let any = dice.within(&(2..=longest.into())) as u16;
+    let spread = dice.pick(&[Spread::ByLink, Spread::ByMessage]);
+    match turn % LATENCY_PERIOD {
+        // The worst comes first, so that a short search has it.
+        2 | 3 => Some(Latency { spread: Spread::Equal, ticks: longest }),
+        5 | 7 => Some(Latency { spread, ticks: longest }),
+        8 => Some(Latency { spread: Spread::Equal, ticks: any }),
+        10 => Some(Latency { spread, ticks: any }),
+        _ => None,
+    }
+}
+
+/// A follower misses some writes, and returns.
+fn outage(setup: &Setup, writes: &[Event], dice: &mut Dice) -> Vec<Event> {
+    let is_down =
+        !setup.faults.has(Fault::Cut) || setup.faults.has(Fault::Crash) && dice.chance(2, 3);
+    let fault = Event::Hit(Target::Follower, if is_down { Harm::Down } else { Harm::CutOff });
+    [&[Event::Recover, fault, Event::Change], writes, &[Event::Wait(4), Event::Heal]].concat()
+}
+
+fn workload(setup: &Setup, turn: u64) -> Workload {
+    use Workload::{Busy, LoneRead, LoneWrite, Steady, SteadyReads, SteadyWrites};
+    let all: &[_] = if setup.has_reads {
+        &[LoneWrite, Steady, LoneRead, SteadyWrites, LoneWrite, Busy, LoneRead, Steady, SteadyReads]
+    } else {
+        &[LoneWrite, SteadyWrites, Busy, SteadyWrites, LoneWrite, SteadyWrites, LoneWrite]
+    };
+    all[(turn % all.len() as u64) as usize]
+}
+
+fn events(setup: &Setup, dice: &mut Dice) -> Vec<Event> {
+    use Event::{BelowMinimum, Change, Election, Heal, Hit, Read, Recover, Wait, Write, Writes};
+    let mut events = Vec::new();
+    if dice.chance(1, 5) {
+        events.push(BelowMinimum);
+    }
+    events.extend(dice.pick(&[None, None, None, Some(Heal), Some(Recover), Some(Recover)]));
+    let [first, second] = [(); 2].map(|()| fault(setup, dice));
+    let request = dice.pick(&[None, None, Some(Write), Some(Read)]);
+    let ticks = dice.within(&(1..=40)) as u8;
+    let pause =
+        dice.pick(&[Change, Election, Wait(ticks), Wait(1 + ticks % 4), Writes(1 + ticks / 3)]);
+    let leader_down = Hit(Target::Leader, Harm::Down);
+    let (first, rest): (_, &[_]) = match dice.below(10) {
+        0 | 1 => (None, &[]),
+        2..5 => (Some(first), &[]),
+        5 | 6 => (Some(first), &[pause, second]),
+        // The node that was just elected dies.
+        7 => (Some(Hit(Target::Leader, Harm::Restarts)), &[Election, leader_down]),
+        8 => (Some(Writes(1 + ticks / 3)), &[second]),
+        // A node returns after the others have noticed its absence.
+        _ => (Some(first), &[Change, Wait(ticks), Heal]),
+    };
+    events.extend(first.into_iter().chain(request).chain(rest.iter().copied()));
+    events
+}
+
+fn fault(setup: &Setup, dice: &mut Dice) -> Event {
+    use Harm::{CutOff, Down, Paused, ReceivesOnly, Restarts, SendsOnly};
+    let follower = dice.pick(&[Target::Follower, Target::OtherFollower]);
+    let controller = Event::Hit(Target::Controller, Restarts);
+    match dice.below(8) {
+        0 if controller.lacks_fault(setup).is_none() => controller,
+        1 | 2 if setup.survives_one_way_faults => {
+            Event::Hit(follower, dice.pick(&[SendsOnly, SendsOnly, ReceivesOnly]))
+        }
+        3 if setup.has_slow_followers() => Event::Hit(follower, Harm::Slow),
+        _ => Event::Hit(
+            dice.pick(&[Target::Leader, follower]),
+            dice.pick(&[Down, Down, Restarts, Paused, CutOff]),
+        ),
+    }
+}

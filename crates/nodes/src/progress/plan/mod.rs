@@ -1,0 +1,91 @@
+//! The test of progress at the end of a run. It is a parameter, so scenarios keep it, and shrinking simplifies it.
+
+mod case;
+mod draw;
+mod latency;
+mod needs;
+mod parameter;
+
+pub(crate) use case::{Case, Event, Harm, Target, Workload};
+pub(crate) use latency::{Latency, Spread};
+
+/// The name of the parameter.
+pub(crate) const STRESS: &str = "stress";
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub(crate) enum Stress {
+    #[default]
+    None,
+    /// These three begin in a whole, calm cluster.
+    Load,
+    LeaderDies,
+    FollowerDies,
+    /// A search draws a case for each run. Other commands take the simplest.
+    AnyCase,
+    Case(Case),
+}
+
+impl Stress {
+    const NAMED: [Self; 5] =
+        [Self::None, Self::Load, Self::LeaderDies, Self::FollowerDies, Self::AnyCase];
+    pub const NAMES: [&'static str; 5] =
+        ["none", "load", "leader-dies", "follower-dies", "responsive"];
+
+    pub fn name(self) -> &'static str {
+        Self::NAMES[Self::NAMED.iter().position(|&it| it == self).unwrap_or(0)]
+    }
+
+    pub fn parse(text: &str) -> Result<Self, String> {
+        let named = Self::NAMED.into_iter().find(|it| it.name() == text);
+        named.map_or_else(|| Case::parse(text, &Self::NAMES).map(Self::Case), Ok)
+    }
+
+    #[inline]
+    pub fn case(self) -> Option<Case> {
+        match self {
+            Self::AnyCase => Some(Case::new([], Workload::LoneWrite)),
+            Self::Case(case) => Some(case),
+            _ => None,
+        }
+    }
+
+    /// Whether nothing heals at the end of the run.
+    pub fn keeps_faults(self) -> bool {
+        let takes_steps = |it: &Event| !matches!(it, Event::BelowMinimum | Event::Latency(_));
+        self.case().is_some_and(|it| it.events().find(takes_steps) != Some(Event::Recover))
+    }
+
+    pub fn goes_below_minimum(self) -> bool {
+        self.case().is_some_and(|it| it.has(Event::BelowMinimum))
+    }
+
+    pub fn complexity(self) -> u64 {
+        u64::from(self != Self::None) + self.case().map_or(0, Case::complexity)
+    }
+
+    /// The recovery phase in pictures, if it is not the usual one.
+    pub fn phase_in_words(self) -> Option<&'static str> {
+        Some(match self {
+            Self::None => return None,
+            Self::AnyCase | Self::Case(_) => match self.case()?.workload {
+                Workload::NoClients | Workload::Idle => "time passes, and clients stop sending",
+                Workload::LoneWrite => "time passes, and a client sends one write at a time",
+                Workload::LoneRead => "time passes, and a client sends one read at a time",
+                Workload::SteadyWrites => "time passes, and clients keep writing",
+                Workload::SteadyReads => "time passes, and clients keep reading",
+                Workload::Steady | Workload::Busy => {
+                    "time passes, and clients keep writing and reading"
+                }
+            },
+            Self::Load => {
+                "the cluster recovers; then clients write in every tick, without any fault"
+            }
+            Self::LeaderDies => {
+                "the cluster recovers; then its leader dies, and clients try a read and a write"
+            }
+            Self::FollowerDies => {
+                "the cluster recovers; then a follower dies, and clients try a read and a write"
+            }
+        })
+    }
+}

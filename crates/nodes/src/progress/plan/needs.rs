@@ -1,0 +1,108 @@
+//! The claims and faults that a stress needs.
+
+use crate::Fault;
+use crate::api::call::Call;
+use crate::progress::plan::{Case, Event, Harm, Stress, Target, Workload};
+use crate::world::setup::Setup;
+
+#[derive(Clone, Copy)]
+pub(crate) enum Need {
+    Reads,
+    CatchUp,
+    Latency(u16),
+    Claim(Call),
+    ControllerAnd(Call),
+}
+
+impl Need {
+    pub fn in_words(self) -> String {
+        match self {
+            Self::Reads => "clients that read".into(),
+            Self::CatchUp => "replicas that show their logs, and must catch up".into(),
+            Self::Latency(ticks) => format!("{} with at least {ticks} ticks", Call::LATENCY),
+            Self::Claim(claim) => format!("the claim {claim}"),
+            Self::ControllerAnd(claim) => {
+                format!("a controller, and the claim {claim}")
+            }
+        }
+    }
+}
+
+impl Stress {
+    /// What a model would need for this stress.
+    pub fn lacks(self, setup: &Setup) -> Option<Need> {
+        let case = match self {
+            Self::None => return None,
+            Self::Load => {
+                return (!setup.serves_under_load).then_some(Need::Claim(Call::SERVING_UNDER_LOAD));
+            }
+            Self::LeaderDies | Self::FollowerDies => {
+                return (!setup.fails_over).then_some(Need::Claim(Call::FAILING_OVER));
+            }
+            Self::AnyCase => {
+                return (!setup.is_responsive).then_some(Need::Claim(Call::RESPONSIVE));
+            }
+            Self::Case(case) => case,
+        };
+        match case.workload {
+            Workload::NoClients if !setup.answers_every_request => {
+                Some(Need::Claim(Call::ANSWERING_EVERY_REQUEST))
+            }
+            Workload::Idle if !setup.must_catch_up() => Some(Need::CatchUp),
+            workload if workload.only_reads() && !setup.has_reads => Some(Need::Reads),
+            _ => case.events().find_map(|it| it.lacks_claim(setup)),
+        }
+    }
+
+    /// Why a fault of this stress cannot happen.
+    pub fn lacks_fault(self, setup: &Setup) -> Option<&'static str> {
+        match self {
+            Self::LeaderDies | Self::FollowerDies => {
+                Event::Hit(Target::Leader, Harm::Down).lacks_fault(setup)
+            }
+            _ => self.case()?.events().find_map(|it| it.lacks_fault(setup)),
+        }
+    }
+
+    pub fn simpler(self, setup: &Setup) -> Vec<Self> {
+        let cases = self.case().into_iter().flat_map(Case::simpler).map(Self::Case);
+        let cases = cases.filter(|it| it.lacks(setup).is_none() && it.lacks_fault(setup).is_none());
+        (self != Self::None).then_some(Self::None).into_iter().chain(cases).collect()
+    }
+}
+
+impl Event {
+    pub fn lacks_claim(self, setup: &Setup) -> Option<Need> {
+        match self {
+            Self::Read if !setup.has_reads => Some(Need::Reads),
+            Self::BelowMinimum if !setup.answers_below_minimum() => {
+                Some(Need::ControllerAnd(Call::ANSWERING_EVERY_REQUEST))
+            }
+            Self::Hit(_, harm) if harm.is_one_way() && !setup.survives_one_way_faults => {
+                Some(Need::Claim(Call::SURVIVING_ONE_WAY_FAULTS))
+            }
+            Self::Hit(_, Harm::Slow) if !setup.survives_slow_followers => {
+                Some(Need::Claim(Call::SURVIVING_SLOW_FOLLOWERS))
+            }
+            Self::Latency(latency) if latency.ticks > setup.latency.unwrap_or(1) => {
+                Some(Need::Latency(latency.ticks))
+            }
+            _ => None,
+        }
+    }
+
+    pub fn lacks_fault(self, setup: &Setup) -> Option<&'static str> {
+        let Self::Hit(target, harm) = self else { return None };
+        if target == Target::Controller
+            && !(setup.controller.is_some() && setup.faults.has(Fault::Controller))
+        {
+            return Some("no controller may fail; add controller to --faults");
+        }
+        match harm.fault() {
+            fault if setup.faults.has(fault) => None,
+            Fault::Crash => Some("no node may die; add crash to --faults"),
+            Fault::Pause => Some("no node may pause; add pause to --faults"),
+            _ => Some("no link may fail; add cut to --faults"),
+        }
+    }
+}

@@ -1,0 +1,174 @@
+//! The steps of a recovery, with what is cheap to note about each.
+
+use super::requests::Requests;
+use super::timeline::{Moment, Timeline};
+use crate::generate::summary::NodeSummary;
+use crate::progress::{Executor, Outage};
+use crate::world::setup::Setup;
+use crate::world::{Effects, Simulator, World};
+use crate::{Answer, Id, Step};
+use highwater_engine::model::{Operation, Outcome};
+use highwater_engine::sim::MessageId;
+use std::ops::Range;
+
+pub(super) struct Journal<'s> {
+    pub simulator: Simulator<'s>,
+    pub world: World,
+    pub entries: Vec<Entry>,
+    pub timeline: Timeline,
+    pub requests: Requests,
+    clock: Stopwatch,
+}
+
+/// The ticks since a recovery began. The world's own time begins anew in each part of it.
+#[derive(Default)]
+pub(crate) struct Stopwatch {
+    ticks: u64,
+    last: Option<u64>,
+}
+
+impl Stopwatch {
+    /// Call it before each step.
+    pub fn read(&mut self, world: &World) -> u64 {
+        self.ticks = self.at(world);
+        self.last = Some(world.shared.now);
+        self.ticks
+    }
+
+    /// With the ticks since the last step.
+    fn at(&self, world: &World) -> u64 {
+        let now = world.shared.now;
+        self.ticks + self.last.map_or(0, |last| now.checked_sub(last).unwrap_or(now))
+    }
+}
+
+pub(super) struct Entry {
+    pub step: Step,
+    pub tick: u64,
+    pub change: Change,
+    /// The step that has sent its message.
+    pub sender: Option<usize>,
+    /// Whether it has refused a request.
+    pub refuses: bool,
+    /// The numbers of the messages that it has sent.
+    sent: Range<u64>,
+}
+
+/// The gravest thing that a step has changed.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Change {
+    Nothing,
+    /// A log or a HW; without logs, a client was served.
+    Log,
+    /// An epoch, the leader or the ISR.
+    Role,
+    Fault,
+}
+
+impl Entry {
+    pub fn cause(&self, setup: &Setup) -> String {
+        if let Step::Deliver { message, .. } = &self.step {
+            return setup.message_in_words(message);
+        }
+        let mut step = self.step.clone();
+        if let Some(choice) = step.choice_mut() {
+            *choice = 0;
+        }
+        step.in_words()
+    }
+}
+
+impl<'s> Journal<'s> {
+    pub fn new(simulator: Simulator<'s>, world: World) -> Self {
+        Self {
+            simulator,
+            timeline: Timeline::new(simulator, &world),
+            requests: Requests::new(&world),
+            world,
+            entries: Vec::new(),
+            clock: Stopwatch::default(),
+        }
+    }
+
+    pub fn now(&self) -> Moment {
+        Moment { tick: self.clock.at(&self.world), steps: self.entries.len() }
+    }
+
+    /// The step that has sent a message, unless the message is older than the recovery.
+    fn sender_of(&self, MessageId(number): MessageId) -> Option<usize> {
+        let index = self.entries.partition_point(|it| it.sent.end <= number);
+        self.entries.get(index)?.sent.contains(&number).then_some(index)
+    }
+
+    /// A node's role and its log, as far as they can change.
+    fn look(&self, node: Option<Id>) -> (impl PartialEq + use<'s>, impl PartialEq + use<'s>) {
+        let Self { simulator, world, .. } = self;
+        let is_controller = node == Some(Id::CONTROLLER);
+        let decided =
+            is_controller.then(|| (world.assignment(*simulator), world.electable(*simulator)));
+        let log = node.filter(|_| !is_controller).and_then(|it| world.log(*simulator, it));
+        let it = log.map(|log| NodeSummary::of(&log, false)).unwrap_or_default();
+        ((decided, it.epoch, it.leads, it.isr, it.voters), (it.entries, it.last, it.committed))
+    }
+}
+
+impl Executor for Journal<'_> {
+    fn world(&mut self) -> &mut World {
+        &mut self.world
+    }
+
+    fn apply(&mut self, step: &Step, effects: &mut Effects) -> Outcome {
+        let (old_role, old_log) = self.look(step.node());
+        let first_sent = self.world.shared.wire.next_id().0;
+        let tick = self.clock.read(&self.world);
+        let (outcome, _) = super::apply(self.simulator, &mut self.world, step, effects);
+        if outcome.is_refused() {
+            return outcome;
+        }
+        let (role, log) = self.look(step.node());
+        let answers = || effects.answers.iter().map(|(_, _, answer)| answer);
+        let change = match step {
+            Step::Crash { .. }
+            | Step::Restart { .. }
+            | Step::Pause { .. }
+            | Step::Resume { .. }
+            | Step::Cut { .. }
+            | Step::Partition { .. }
+            | Step::Heal => Change::Fault,
+            _ if old_role != role || step.node() == Some(Id::CONTROLLER) && effects.has_saved => {
+                Change::Role
+            }
+            _ if old_log != log => Change::Log,
+            _ if self.simulator.log.is_none()
+                && (effects.has_saved || answers().any(Answer::serves)) =>
+            {
+                Change::Log
+            }
+            _ => Change::Nothing,
+        };
+        let sender = match step {
+            Step::Deliver { .. } => self.sender_of(effects.delivered),
+            _ => None,
+        };
+        self.entries.push(Entry {
+            step: step.clone(),
+            tick,
+            change,
+            sender,
+            refuses: !answers().all(Answer::serves),
+            sent: first_sent..self.world.shared.wire.next_id().0,
+        });
+        let now = Moment { tick, steps: self.entries.len() };
+        self.requests.follow(step, effects, now);
+        if change != Change::Nothing || effects.has_stopped || matches!(step, Step::Tick) {
+            self.timeline.observe(self.simulator, &self.world, now);
+        }
+        outcome
+    }
+
+    fn note_outage(&mut self, outage: Outage) {
+        self.clock.read(&self.world);
+        self.timeline.outage = outage;
+        self.timeline.observe(self.simulator, &self.world, self.now());
+    }
+}

@@ -1,0 +1,121 @@
+//! Explains a failed recovery, which has thousands of steps: what has happened, who waits, the changes, the loop, and
+//! the state of the nodes that are stuck. It knows only states and steps, so it fits any protocol.
+
+mod effects;
+mod journal;
+mod narrator;
+mod plot;
+mod requests;
+mod selection;
+mod summary;
+mod suspects;
+mod timeline;
+
+pub(crate) use journal::Stopwatch;
+
+use crate::Step;
+use crate::api::call::Call;
+use crate::progress;
+use crate::world::setup::Setup;
+use crate::world::{Effects, Simulator, World, tell};
+use effects::{Before, Description};
+use highwater_engine::model::Outcome;
+use highwater_engine::panel::Story;
+use highwater_engine::vocabulary::events;
+use journal::{Entry, Journal};
+use narrator::Narrator;
+use plot::Plot;
+use serde_json::json;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// Plays the recovery of `world`, and tells what explains its failure.
+pub(crate) fn tell(simulator: Simulator<'_>, world: &World, story: &mut Story) {
+    let mut journal = Journal::new(simulator, world.clone());
+    let recovered = progress::recover(simulator, &mut journal).ok();
+    let stall = recovered.and_then(|it| it.stall());
+    let (waiting, mut waits) = suspects::waiting(&journal, recovered.as_ref());
+    let request = waiting.map(|(request, _)| request);
+    let suspects = suspects::nodes(&journal, waiting, stall);
+
+    let period = selection::period(&journal, &suspects);
+    let violating = stall.and_then(|it| selection::violating_step(&journal, it));
+    let mut changes = selection::last_changes(&journal, request, &period.steps);
+    if let Some(index) = violating {
+        changes.insert(index);
+        changes.extend(journal.entries[index].sender);
+    }
+    let mut described = changes.clone();
+    for repeated in &period.steps {
+        described.insert(repeated.index);
+        described.extend(&repeated.samples);
+    }
+    let effects = effects_of(&journal, world.clone(), &described);
+    if let Some(ticks) =
+        stall.and_then(|it| progress::ticks_until_wait_ends(simulator, &journal.world, it))
+    {
+        waits.push(late_end(&simulator, journal.now().tick + ticks));
+    }
+
+    let mut narrator = Narrator { journal: &journal, effects, violating, story };
+    narrator.say(&events::STALL_SUMMARY, summary::of(&journal));
+    narrator.say(&events::STALL_PLOT, json!(Plot::of(&journal, stall, request)).to_string());
+    for words in waits {
+        narrator.say(&events::STALL_WAITS, words);
+    }
+    narrator.tell_steps(changes, &period);
+    narrator.tell_end(&suspects);
+}
+
+/// Says that a wait is only too long, and how to allow it.
+fn late_end(setup: &Setup, tick: u64) -> String {
+    let remedy = if setup.response_bounds.is_some() {
+        format!("raise `{}`", Call::RESPONSIVE_WITHIN)
+    } else {
+        format!(
+            "state your longest timeout by `{}`, or the bounds by `{}`",
+            Call::LONGEST_TIMEOUT,
+            Call::RESPONSIVE_WITHIN
+        )
+    };
+    setup.translated(format!(
+        "The wait ends by itself in tick {tick}. If that is intended, {remedy}."
+    ))
+}
+
+/// Only a step that is told makes a program report its fields.
+fn apply(
+    simulator: Simulator<'_>,
+    world: &mut World,
+    step: &Step,
+    effects: &mut Effects,
+) -> (Outcome, Vec<String>) {
+    let mut story = Story::default();
+    let outcome = world.apply(simulator, step, effects, Some(&mut story));
+    (outcome, tell::notes(&mut story))
+}
+
+/// Takes the steps again, because to compare the fields in all of them would take too long.
+fn effects_of(
+    journal: &Journal<'_>,
+    mut world: World,
+    described: &BTreeSet<usize>,
+) -> BTreeMap<usize, Description> {
+    let simulator = journal.simulator;
+    let mut all: BTreeMap<_, _> =
+        described.iter().map(|&it| (it, Description::default())).collect();
+    for (index, Entry { step, .. }) in journal.entries.iter().enumerate() {
+        // Only the steps that run a node's code have a choice.
+        if described.contains(&index)
+            && step.clone().choice_mut().is_some()
+            && let Some(node) = step.node()
+        {
+            let before = Before::of(simulator, &mut world, node);
+            let mut effects = Effects { sent: Some(Vec::new()), ..Effects::default() };
+            let (_, notes) = apply(simulator, &mut world, step, &mut effects);
+            all.insert(index, before.describe(simulator, &world, step, &effects, notes));
+        } else {
+            apply(simulator, &mut world, step, &mut Effects::default());
+        }
+    }
+    all
+}

@@ -1,0 +1,166 @@
+//! The data from which a page plots a stall. Its size does not depend on the length of the run.
+
+use super::journal::Journal;
+use super::requests::Fate;
+use super::timeline::{Lane, Role, Series};
+use crate::Request;
+use crate::progress::plan::Harm;
+use crate::progress::{RequestKind, Stall};
+use serde::Serialize;
+use std::collections::BTreeMap;
+
+/// The ticks fall into at most this number of columns, each of which keeps a few points of a series.
+const COLUMNS_MAX: u64 = 256;
+
+/// Values, each after the tick from which it holds.
+type Points<T> = Vec<(u64, T)>;
+
+#[derive(Serialize)]
+pub(super) struct Plot {
+    ticks: u64,
+    /// Whether the lags are those of the HW, and not of the log.
+    is_of_hw: bool,
+    /// The longest wait that is allowed beside a slow follower.
+    allowed_wait: Option<u64>,
+    lanes: Vec<PlottedLane>,
+    requests: Vec<PlottedRequest>,
+}
+
+#[derive(Serialize)]
+struct PlottedLane {
+    roles: Points<Option<&'static str>>,
+    faults: Points<Option<&'static str>>,
+    lag: Points<Option<usize>>,
+}
+
+/// The request with the longest wait among those of one column, kind and fate.
+#[derive(Serialize)]
+struct PlottedRequest {
+    name: String,
+    is_read: bool,
+    tick: u64,
+    wait: u64,
+    fate: Fate,
+    /// The number of requests that it stands for.
+    count: usize,
+    /// Whether the report names it. It then stands only for itself.
+    is_named: bool,
+}
+
+impl Plot {
+    pub fn of(journal: &Journal<'_>, stall: Option<Stall>, named: Option<Request>) -> Self {
+        let ticks = journal.now().tick;
+        let column_ticks = ticks / COLUMNS_MAX + 1;
+        let is_of_hw = stall.is_some_and(Stall::is_of_hw);
+        let plotted = |lane: &Lane| PlottedLane {
+            roles: thinned_states(&points(&lane.roles, role_name), column_ticks),
+            faults: thinned_states(
+                &points(&lane.faults, |it| it.map(Harm::in_words)),
+                column_ticks,
+            ),
+            lag: thinned_numbers(
+                &points(if is_of_hw { &lane.hw_lag } else { &lane.lag }, |it| it),
+                column_ticks,
+            ),
+        };
+        Self {
+            ticks,
+            is_of_hw,
+            allowed_wait: stall.and_then(Stall::allowed_wait),
+            lanes: journal.timeline.lanes.iter().map(plotted).collect(),
+            requests: requests(journal, named, column_ticks),
+        }
+    }
+}
+
+const fn role_name(role: Role) -> Option<&'static str> {
+    match role.is_in_isr {
+        _ if role.leads => Some("leader"),
+        Some(true) => Some("inside"),
+        Some(false) => Some("outside"),
+        None => None,
+    }
+}
+
+fn points<T: Copy, U: PartialEq>(series: &Series<T>, shown: impl Fn(T) -> U) -> Points<U> {
+    let mut points: Points<U> =
+        series.0.iter().map(|&(since, value)| (since.tick, shown(value))).collect();
+    points.dedup_by(|next, earlier| next.1 == earlier.1);
+    points
+}
+
+fn columns<T>(points: &[(u64, T)], column_ticks: u64) -> impl Iterator<Item = &[(u64, T)]> {
+    points.chunk_by(move |one, next| one.0 / column_ticks == next.0 / column_ticks)
+}
+
+/// A column keeps the last point of each state, so that a short fault stays visible.
+fn thinned_states<T: Copy + PartialEq>(points: &[(u64, T)], column_ticks: u64) -> Points<T> {
+    let mut kept = Vec::new();
+    for column in columns(points, column_ticks) {
+        for (index, &(tick, state)) in column.iter().enumerate() {
+            if column[index + 1..].iter().all(|&(_, later)| later != state) {
+                kept.push((tick, state));
+            }
+        }
+    }
+    kept
+}
+
+/// A column keeps its peak and its last point.
+fn thinned_numbers<T: Copy + Ord>(points: &[(u64, T)], column_ticks: u64) -> Points<T> {
+    let mut kept = Vec::new();
+    for column in columns(points, column_ticks) {
+        kept.extend(column.iter().max_by_key(|&&(_, number)| number));
+        kept.extend(column.last());
+    }
+    kept.dedup();
+    kept
+}
+
+fn requests(
+    journal: &Journal<'_>,
+    named: Option<Request>,
+    column_ticks: u64,
+) -> Vec<PlottedRequest> {
+    let mut longest = BTreeMap::<_, PlottedRequest>::new();
+    for (&request, attempt) in &journal.requests.0 {
+        let is_read = request.value().is_none();
+        let level = RequestKind { is_read, level: attempt.level }.level_in_words();
+        let tick = attempt.sent.unwrap_or_default().tick;
+        let mut plotted = PlottedRequest {
+            name: format!("{level}{request:?} at {}", attempt.node),
+            is_read,
+            tick,
+            wait: attempt.ended.unwrap_or(journal.now()).tick - tick,
+            fate: attempt.fate,
+            count: 1,
+            is_named: named == Some(request),
+        };
+        // Later marks are drawn over earlier ones.
+        let group = (plotted.is_named, plotted.fate, is_read, tick / column_ticks);
+        if let Some(other) = longest.remove(&group) {
+            let count = other.count + 1;
+            plotted = std::cmp::max_by_key(plotted, other, |it| it.wait);
+            plotted.count = count;
+        }
+        longest.insert(group, plotted);
+    }
+    longest.into_values().collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_column_keeps_its_peak_and_its_end() {
+        let lags = [(0, 1), (3, 9), (4, 2), (9, 3), (10, 4), (11, 5)];
+        assert_eq!(thinned_numbers(&lags, 10), [(3, 9), (9, 3), (11, 5)]);
+    }
+
+    #[test]
+    fn a_column_keeps_each_state_once() {
+        let states = [(0, "up"), (2, "down"), (2, "up"), (5, "down"), (5, "up"), (12, "down")];
+        assert_eq!(thinned_states(&states, 10), [(5, "down"), (5, "up"), (12, "down")]);
+    }
+}

@@ -1,0 +1,312 @@
+//! The description of a cluster, without the types of its nodes. So the simulator is compiled once for all protocols.
+
+use crate::api::faults::Faults;
+use crate::api::log_view::{entry, value_in};
+use crate::checks::state_machine::StateMachine;
+use crate::progress::plan::Stress;
+use crate::step::{self, OUTCOMES_MAX};
+use crate::world::storage::Storage;
+use crate::{Action, Assignment, Fault, Id, Limit, LogView, MessageName, Step};
+use highwater_base::debug_text::{beginning_of, brief};
+use highwater_base::dice::Dice;
+use highwater_engine::collections::Set;
+use highwater_engine::model::Kind;
+use highwater_invariants::{LeaderEpoch, PropertyId};
+use std::any::Any;
+use std::ops::RangeInclusive;
+use std::sync::Arc;
+
+/// Number of bytes of a message's text that pictures look at. A message may carry a whole log.
+const READ_MAX: usize = 2000;
+
+/// The default of [`Setup::copies`].
+pub(crate) const COPIES: u8 = 2;
+
+/// The default of [`Setup::recovery_ticks`].
+pub(crate) const RECOVERY_TICKS: u32 = 1024;
+
+/// Number of times that clients try again in recovery. Elections with random timeouts can fail many times in a row.
+pub(crate) const RECOVERY_ROUNDS: u64 = 64;
+
+#[derive(Clone, Debug)]
+pub(crate) struct Setup {
+    pub name: &'static str,
+    /// Number of nodes, without the controller.
+    pub nodes: usize,
+    pub replica: Role,
+    pub controller: Option<Role>,
+    pub faults: Faults,
+    /// The faults before any option or file has changed them.
+    pub declared_faults: Faults,
+    /// The most equal messages that a link holds, if messages can be lost.
+    pub copies: u8,
+    pub has_writes: bool,
+    pub has_reads: bool,
+    pub is_linearizable: bool,
+    pub weak: Weak,
+    /// The minimum number of ticks before recovery fails.
+    pub recovery_ticks: u32,
+    /// [`Nodes::with_longest_timeout`](crate::Nodes::with_longest_timeout).
+    pub longest_timeout: Option<u32>,
+    /// The budget of a recovery with its stress: steps, and messages in flight.
+    pub recovery_steps: u32,
+    pub recovery_messages: u32,
+    /// Whether a load need not outlast idle timers. Only a search sets this, and no file has it.
+    pub skips_idle_timers: bool,
+    pub log: Option<LogAccess>,
+    pub state_machine: Option<Arc<dyn StateMachine>>,
+    pub storage: Storage,
+    /// [`Node::clock_drift`](crate::Node::clock_drift).
+    pub clock_drift: fn(&dyn Any) -> Option<u8>,
+    /// Multiplies each reading of a clock. It is 1, except to find out whether a run depends on the time.
+    pub clock_factor: u32,
+    /// [`Node::most_lossy`](crate::Node::most_lossy).
+    pub most_lossy: fn(&dyn Any) -> Option<usize>,
+    /// [`Node::message_summary`](crate::Node::message_summary).
+    pub message_summary: fn(&MessageName) -> Option<String>,
+    /// Invariants that cannot apply, each with the reason.
+    pub excepted: Vec<(PropertyId, &'static str)>,
+    /// For each [`Part`], the reason why it is not checked, if there is one.
+    pub excepted_parts: [Option<&'static str>; Part::NAMES.len()],
+    /// [`Electing::electable`](crate::Electing::electable).
+    pub electable: Option<Electable>,
+    /// [`Assigning::assignment`](crate::Assigning::assignment).
+    pub assignment: Option<Assigned>,
+    /// Whether a leader appends no value while its ISR is below `min.insync`.
+    pub refuses_below_minimum: bool,
+    /// The number of nodes that may stay down while clients are served.
+    pub serves_without: Limit,
+    /// Whether replicas get the committed entries without new writes.
+    pub catches_up_when_idle: bool,
+    pub serves_under_load: bool,
+    pub fails_over: bool,
+    pub is_responsive: bool,
+    pub answers_every_request: bool,
+    pub survives_one_way_faults: bool,
+    pub survives_slow_followers: bool,
+    /// [`Nodes::with_latency`](crate::Nodes::with_latency).
+    pub latency: Option<u16>,
+    /// The ticks to settle and for an answer, if the model states them.
+    pub response_bounds: Option<[u32; 2]>,
+    pub sends_snapshots: bool,
+    pub is_proved_nightly: bool,
+    pub fuzzes_parameters: bool,
+    /// The test of progress at the end of this run.
+    pub stress: Stress,
+    /// A bit for each situation that the checks count. Only a search counts, and in all its configurations the same.
+    pub counted_situations: u64,
+    pub renames_nodes: bool,
+    pub renamed_values: usize,
+    /// The offered kinds of steps, a bit each.
+    pub offered: u32,
+    /// The smallest number of nodes that a search draws.
+    pub fewest: Option<usize>,
+    /// The seed of real code.
+    pub seed: u32,
+    /// Number of seeds that a search draws from; 0 if the nodes take none.
+    pub seeds: u32,
+    /// The number of steps in a run of `search`.
+    pub lengths: RangeInclusive<u32>,
+    /// Whether the nodes run in another process.
+    pub is_hosted: bool,
+    /// The rest of a program's description; empty for nodes in Rust.
+    pub declared: &'static crate::Hosted,
+}
+
+pub(crate) type Electable = fn(&dyn Any) -> Option<Set<Id>>;
+
+pub(crate) type Assigned = fn(&dyn Any) -> Option<Assignment>;
+
+/// The weak requests that a model serves.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Weak {
+    /// The kinds of steps, a bit each.
+    kinds: u32,
+    /// Whether weak reads return only committed values.
+    pub reads_committed: bool,
+}
+
+impl Weak {
+    pub const fn add(&mut self, kind: Kind) {
+        self.kinds |= 1 << kind.0;
+    }
+
+    #[inline]
+    pub const fn has(self, kind: Kind) -> bool {
+        self.kinds >> kind.0 & 1 == 1
+    }
+
+    #[inline]
+    pub const fn has_any(self) -> bool {
+        self.kinds > 0
+    }
+
+    pub const fn has_reads(self) -> bool {
+        self.has(step::LEADER_READ) || self.has(step::LOCAL_READ)
+    }
+}
+
+/// A part of an invariant that a model can give up alone.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Part {
+    /// Of `recovery`: every replica gets the committed entries.
+    CatchUp,
+    /// Of `hw-monotonicity`: a follower keeps its HW under a new leader.
+    FollowerHw,
+    /// Of `client-linearizability`: a read has all writes that were finished before it began.
+    FreshReads,
+    /// Of `catch-up`: every replica learns the HW, even if no further write comes.
+    HwWithoutWrites,
+}
+
+impl Part {
+    /// The names in `except` and in reports.
+    pub const NAMES: [&'static str; 4] =
+        ["catch-up", "follower-hw", "fresh-reads", "hw-without-writes"];
+}
+
+/// A type of nodes.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Role {
+    pub chooses: bool,
+    /// Whether it is real code, whose states have no complete identity.
+    pub is_replayed: bool,
+    pub actions: &'static [Action],
+    /// [`Node::has_action`](crate::Node::has_action).
+    pub has_action: fn(&dyn Any, &str) -> bool,
+}
+
+/// [`LogNode::log`](crate::LogNode::log) for a node of any type.
+pub(crate) type View = fn(&dyn Any) -> Option<LogView>;
+
+/// The functions of a [`LogNode`](crate::LogNode).
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct LogAccess {
+    pub view: View,
+    pub epoch_of: fn(&MessageName) -> Option<u64>,
+    /// [`Hosted::is_zero_ambiguous`](crate::Hosted::is_zero_ambiguous).
+    pub is_zero_ambiguous: bool,
+    pub epoch: &'static str,
+    pub epoch_in_words: fn(u64) -> String,
+}
+
+impl Setup {
+    /// Whether the nodes are instances in another process, so that most steps go there.
+    #[inline]
+    pub const fn keeps_instances(&self) -> bool {
+        self.is_hosted && self.replica.is_replayed
+    }
+
+    /// The longest timeout by the model's declarations alone.
+    #[inline]
+    pub fn stated_timeout(&self) -> u64 {
+        let round = u64::from(self.recovery_ticks).div_ceil(RECOVERY_ROUNDS).max(1);
+        round.max(self.longest_timeout.unwrap_or(0).into())
+    }
+
+    /// Whether a case can have a slow follower. Its twin run cuts that follower off.
+    pub fn has_slow_followers(&self) -> bool {
+        self.survives_slow_followers && self.faults.has(Fault::Cut)
+    }
+
+    pub const fn must_catch_up(&self) -> bool {
+        self.log.is_some() && self.checks(Part::CatchUp)
+    }
+
+    /// Whether requests get answers even from too few replicas. Only a controller can tell them that they are too few.
+    pub const fn answers_below_minimum(&self) -> bool {
+        self.answers_every_request && self.controller.is_some()
+    }
+
+    /// A finished hint, with its [calls](crate::api::call::Call) in the language of the nodes.
+    pub fn translated(&self, hint: String) -> String {
+        self.declared.wording.iter().fold(hint, |text, (rust, own)| text.replace(rust, own))
+    }
+
+    /// Number of nodes, with the controller.
+    #[inline]
+    pub fn hosts(&self) -> usize {
+        self.nodes + usize::from(self.controller.is_some())
+    }
+
+    /// The index of a node among the hosts and in pictures.
+    #[inline]
+    pub fn host_index(&self, id: Id) -> usize {
+        id.index().min(self.nodes)
+    }
+
+    /// The node with this index among the hosts.
+    #[inline]
+    pub fn id(&self, host_index: usize) -> Id {
+        if host_index < self.nodes { Id::new(host_index) } else { Id::CONTROLLER }
+    }
+
+    /// All nodes, with the controller.
+    #[inline]
+    pub fn ids(&self) -> impl Iterator<Item = Id> + Clone {
+        (0..self.hosts()).map(|host_index| self.id(host_index))
+    }
+
+    pub fn all(&self) -> Set<Id> {
+        self.ids().collect()
+    }
+
+    #[inline]
+    pub fn has(&self, id: Id) -> bool {
+        id.index() < self.nodes || id == Id::CONTROLLER && self.controller.is_some()
+    }
+
+    #[inline]
+    pub fn role(&self, id: Id) -> &Role {
+        match &self.controller {
+            Some(controller) if id == Id::CONTROLLER => controller,
+            _ => &self.replica,
+        }
+    }
+
+    /// Draws the choice of a step, if its node makes any.
+    #[inline]
+    pub fn draw_choice(&self, step: &mut Step, dice: &mut Dice) {
+        let any = self.replica.chooses || self.controller.as_ref().is_some_and(|it| it.chooses);
+        if any
+            && step.node().is_some_and(|node| self.role(node).chooses)
+            && let Some(choice) = step.choice_mut()
+        {
+            *choice = dice.below(OUTCOMES_MAX as u32) as u8;
+        }
+    }
+
+    /// A message in reports and pictures.
+    pub fn message_in_words(&self, message: &MessageName) -> String {
+        (self.message_summary)(message).unwrap_or_else(|| brief(&beginning_of(message, READ_MAX)))
+    }
+
+    /// Whether each link keeps the order of its messages.
+    #[inline]
+    pub fn is_fifo(&self) -> bool {
+        !self.faults.has(Fault::Reorder)
+    }
+
+    #[inline]
+    pub const fn checks(&self, part: Part) -> bool {
+        self.excepted_parts[part as usize].is_none()
+    }
+
+    #[inline]
+    pub fn excepts(&self, invariant: PropertyId) -> bool {
+        self.excepted.iter().any(|(excepted, _)| excepted.index() == invariant.index())
+    }
+}
+
+impl LogView {
+    /// The view for checks. Without `epoch-order`, an entry may have another epoch at each node, so only values count.
+    #[inline]
+    pub(crate) fn comparable(mut self, setup: &Setup) -> Self {
+        if setup.excepts(PropertyId::EpochOrder) {
+            for old in &mut self.entries {
+                *old = entry(LeaderEpoch::default(), value_in(*old));
+            }
+        }
+        self
+    }
+}
