@@ -241,10 +241,10 @@ impl Checks {
     pub fn end_recovery(&mut self, recovered: Recovered, findings: &mut Findings) {
         let Recovered { is_read, is_written, ticks, stuck, .. } = recovered;
         let stall = recovered.stall();
-        let is_excused =
+        let is_exempt =
             recovered.is_beyond_limits && self.log.as_ref().is_some_and(|log| log.has_reconfigured);
         if let Some(situations) = &mut self.situations {
-            situations.end(&recovered, is_excused);
+            situations.end(&recovered, is_exempt);
             // A claim is a part of `recovery`.
             if self.checks_recovery {
                 situations.note_verdict(&recovered);
@@ -262,16 +262,16 @@ impl Checks {
         }
         // A failed claim ends recovery early, so the last copy of an entry may still be in flight.
         if let Some(log) = &mut self.log
-            && (stall.is_none() || is_excused)
+            && (stall.is_none() || is_exempt)
         {
             COMMON.check(findings, |findings| log.end_recovery(recovered, findings));
         }
-        findings.tested[RECOVERY.index()] = tested + u64::from(self.checks_recovery && !is_excused);
+        findings.tested[RECOVERY.index()] = tested + u64::from(self.checks_recovery && !is_exempt);
         let violation = findings.violations[before..].iter().position(|it| it.property == RECOVERY);
         if let Some(index) = violation.map(|index| before + index) {
             // Too few intact voters excuse a stall, but no loss.
             let has_lost = |log: &LogWatch| log.ledger().has_lost_an_entry(log.logs());
-            if is_excused && !self.log.as_deref().is_some_and(has_lost) {
+            if is_exempt && !self.log.as_deref().is_some_and(has_lost) {
                 findings.violations.remove(index);
             }
             return;
@@ -279,7 +279,7 @@ impl Checks {
         let request =
             if is_written { "read has been answered" } else { "write has been acknowledged" };
         let (kind, words) = match stall {
-            _ if is_excused || !self.checks_recovery => return,
+            _ if is_exempt || !self.checks_recovery => return,
             Some(stall) => stall.evidence(ticks, request),
             None if !is_written => {
                 ("no-write-accepted", format!("{ticks} ticks after faults stopped no {request}"))

@@ -204,7 +204,7 @@ impl Setup {
         round.max(self.longest_timeout.unwrap_or(0).into())
     }
 
-    /// Whether a case can have a slow follower. Its twin run cuts that follower off.
+    /// Whether a case can have a slow follower. Its baseline run cuts that follower off.
     pub fn has_slow_followers(&self) -> bool {
         self.survives_slow_followers && self.faults.has(Fault::Cut)
     }

@@ -79,9 +79,9 @@ impl Situations {
     }
 
     /// Notes what recovery has not judged.
-    pub fn end(&mut self, recovered: &Recovered, is_excused: bool) {
-        self.reach(Situation::BeyondLimits, is_excused);
-        self.reach(Situation::UnjudgedService, is_excused);
+    pub fn end(&mut self, recovered: &Recovered, is_exempt: bool) {
+        self.reach(Situation::BeyondLimits, is_exempt);
+        self.reach(Situation::UnjudgedService, is_exempt);
         self.reach(Situation::UnjudgedCatchUp, !recovered.given_up.is_empty());
         self.reach(Situation::UnjudgedWhileDown, recovered.had_too_few_fit);
     }
@@ -98,7 +98,7 @@ impl Situations {
                 self.reach(Situation::EarlierRequests, stress.tests(Claim::EarlierRequests));
                 if let Some(case) = stress.case().filter(|it| it.workload > Workload::Idle) {
                     let has_slow_node = recovered.outage.has_slow_node();
-                    self.reach(Situation::KeptPace, has_slow_node && case.workload.is_load());
+                    self.reach(Situation::NotDelayed, has_slow_node && case.workload.is_load());
                     self.reach(Situation::ServedWithLatency, case.latency().ticks > 1);
                     self.reach(Situation::ServedInOutage, !recovered.outage.is_none());
                     self.reach(Situation::ServedOneWay, !recovered.outage.one_way().is_empty());

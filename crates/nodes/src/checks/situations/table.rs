@@ -100,7 +100,7 @@ situations! {
         |model| model.is_responsive;
     ServedOneWay: "situations.clients are served despite a one-way fault",
         |model| model.survives_one_way_faults;
-    SmallCore: "not_judged.the success of requests, because the healthy nodes were too few or not electable",
+    TooFewHealthy: "not_judged.the success of requests, because the healthy nodes were too few or not electable",
         |model| model.is_responsive;
     LongWindow: "not_judged.steady clients that outlast the longest timer",
         |model| model.is_responsive;
@@ -120,7 +120,7 @@ situations! {
         |model| model.is_responsive;
     ServedWithLatency: "situations.clients are served while messages take several ticks",
         |model| model.latency > Some(1);
-    KeptPace: "situations.a slow follower delays no client",
+    NotDelayed: "situations.a slow follower delays no client",
         |model| model.survives_slow_followers;
     SlowLeader: "not_judged.the success of requests, because a slow node may lead",
         |model| model.survives_slow_followers;
@@ -144,7 +144,7 @@ pub(super) const REPORTED_FAULTS: [(Fault, Situation); Fault::count(Attribute::R
 impl From<Reason> for Situation {
     fn from(reason: Reason) -> Self {
         match reason {
-            Reason::SmallCore => Self::SmallCore,
+            Reason::TooFewHealthy => Self::TooFewHealthy,
             Reason::OneWayLeader => Self::OneWayLeader,
             Reason::SlowLeader => Self::SlowLeader,
             Reason::NotCompared => Self::NotCompared,

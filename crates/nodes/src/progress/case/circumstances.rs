@@ -1,4 +1,4 @@
-//! Observes what may excuse a core. A decision that was under way at the last fault can still change that.
+//! Observes what may exempt the healthy nodes. A decision that was under way at the last fault can still change that.
 
 use super::events::await_change;
 use crate::Id;

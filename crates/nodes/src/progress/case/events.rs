@@ -6,7 +6,7 @@ use crate::progress::driver::healing::bring_up;
 use crate::progress::driver::{Delays, Driver, RequestKind, Snapshot};
 use crate::progress::judge::convergence::roles;
 use crate::progress::judge::quorum::{can_spare, draw_victim};
-use crate::progress::plan::{Case, Event, Harm};
+use crate::progress::plan::{Case, Event, NodeFault};
 use crate::progress::scripts::Recovery;
 use crate::progress::{Halt, Reason, Verdict};
 use crate::world::{Simulator, World};
@@ -60,11 +60,12 @@ pub(super) fn play(
                 await_change(driver, true, |simulator, world| Some(roles(simulator, world)))?;
             }
             Event::Election => _ = await_change(driver, true, leader_with_epoch)?,
-            Event::Hit(target, harm) => {
-                let Some(victim) = draw_victim(driver, target, harm) else { continue };
-                let is_loss = matches!(harm, Harm::Down | Harm::Paused | Harm::CutOff);
+            Event::Hit(target, fault) => {
+                let Some(victim) = draw_victim(driver, target, fault) else { continue };
+                let is_loss =
+                    matches!(fault, NodeFault::Down | NodeFault::Paused | NodeFault::CutOff);
                 whole = (is_loss && is_whole(driver)).then(|| Box::new(driver.snapshot()));
-                driver.harm(victim, harm)?;
+                driver.inject(victim, fault)?;
             }
         }
     }
@@ -83,23 +84,23 @@ fn keep_faults(driver: &mut Driver<'_>) -> Result<(), Halt> {
     let mut nodes: Vec<_> = Id::all(simulator.nodes).collect();
     highwater_base::sort::by_key(&mut nodes, |&it| Reverse(count(&cuts, it)));
     for node in nodes {
-        let harm = if down.contains(&node) {
-            Harm::Down
+        let fault = if down.contains(&node) {
+            NodeFault::Down
         } else if paused.contains(&node) {
-            Harm::Paused
+            NodeFault::Paused
         } else if count(&cuts, node) > 0 {
-            Harm::CutOff
+            NodeFault::CutOff
         } else {
             continue;
         };
         if can_spare(driver, node) {
-            driver.state.outage.add(node, harm);
+            driver.state.outage.add(node, fault);
             cuts.retain(|it| !it.contains(&node));
         }
     }
     bring_up(driver.executor, driver.state.outage.nodes())?;
-    let mut cut_off = driver.state.outage.each().filter(|&(_, harm)| harm == Harm::CutOff);
-    cut_off.try_for_each(|(node, harm)| driver.harm(node, harm))
+    let mut cut_off = driver.state.outage.each().filter(|&(_, fault)| fault == NodeFault::CutOff);
+    cut_off.try_for_each(|(node, fault)| driver.inject(node, fault))
 }
 
 fn ask_leader(driver: &mut Driver<'_>, kind: RequestKind) -> Result<(), Halt> {

@@ -1,7 +1,7 @@
 //! Runs on in a copy of the cluster, to tell a long wait from an endless one.
 
-use super::lone::ask_each_node;
-use super::trial::{End, Trial};
+use super::liveness_test::{End, LivenessTest};
+use super::sequential::ask_each_node;
 use crate::Id;
 use crate::progress::Stall;
 use crate::progress::clients::Streams;
@@ -19,22 +19,22 @@ const TIMEOUTS_MAX: u64 = 256;
 const MARGIN: u64 = 8;
 
 /// The ticks until the repair of some log advances, without clients. `None` if the replicas only repeat their messages.
-pub(super) fn ticks_until_repair_shows(trial: &mut Trial<'_, '_>) -> Option<u64> {
-    let began = trial.core.now;
-    let forecast = trial.fork().play(|copy| {
-        copy.history.settling.grant(Some(copy.core.bounds.settle_max));
+pub(super) fn ticks_until_repair_shows(test: &mut LivenessTest<'_, '_>) -> Option<u64> {
+    let began = test.healthy.now;
+    let forecast = test.fork().play(|copy| {
+        copy.history.settling.grant(Some(copy.healthy.bounds.settle_max));
         let mut seen = BTreeSet::new();
         let mut last_news = began;
-        while !copy.is_settled() && copy.core.now < last_news + copy.core.bounds.answer {
+        while !copy.is_settled() && copy.healthy.now < last_news + copy.healthy.bounds.answer {
             copy.tick()?;
             if copy.history.settling.stalled() == 0 {
-                return Ok(Some(copy.core.now - began));
+                return Ok(Some(copy.healthy.now - began));
             }
             let wire = &copy.driver.world().shared.wire;
             for message in wire.messages().filter(|it| ![it.from, it.to].contains(&Id::CONTROLLER))
             {
                 if seen.insert((message.from, message.to, wire.content(message).digest(false))) {
-                    last_news = copy.core.now;
+                    last_news = copy.healthy.now;
                 }
             }
         }
@@ -66,7 +66,7 @@ pub(crate) fn ticks_until_wait_ends(
         snapshot.state.delays = Delays::new(latency);
         snapshot.state.budget.steps = Effort::of(&simulator).watched_steps;
         snapshot.play(simulator, |driver| {
-            await_end(&mut Trial::new(driver, None), failure, load, latest)
+            await_end(&mut LivenessTest::new(driver, None), failure, load, latest)
         })
     };
     let ticks = run_on(None, TIMEOUTS_MAX * bounds.timeout)?;
@@ -79,34 +79,34 @@ pub(crate) fn ticks_until_wait_ends(
 
 /// Returns the time at which a failure has ended.
 fn await_end(
-    trial: &mut Trial<'_, '_>,
+    test: &mut LivenessTest<'_, '_>,
     failure: Failure,
     load: Option<Workload>,
     latest: u64,
 ) -> Result<u64, End> {
-    let committed = trial.core.replicas.committed_values();
-    let mut streams = load.map(|workload| Streams::start(trial.driver, workload));
-    while trial.core.now < latest {
+    let committed = test.healthy.replicas.committed_values();
+    let mut streams = load.map(|workload| Streams::start(test.driver, workload));
+    while test.healthy.now < latest {
         if let Some(streams) = &mut streams {
-            streams.send(trial.driver, &trial.core)?;
-            trial.advance(1)?;
-            streams.take_answers(trial.driver, &trial.core, 1);
+            streams.send(test.driver, &test.healthy)?;
+            test.advance(1)?;
+            streams.take_answers(test.driver, &test.healthy, 1);
         } else {
-            trial.tick()?;
+            test.tick()?;
         }
         let has_ended = match (failure.request(), failure, &streams) {
-            (Some(request), ..) => !trial.driver.world().shared.clients.is_open(request),
+            (Some(request), ..) => !test.driver.world().shared.clients.is_open(request),
             (_, Failure::Refused(_), Some(streams)) => {
                 streams.attempts().all(|it| it.served.is_some())
             }
             (_, Failure::Refused(kind), None) => {
-                trial.driver.state.requests.abandon();
-                ask_each_node(trial, kind, true).is_ok()
+                test.driver.state.requests.abandon();
+                ask_each_node(test, kind, true).is_ok()
             }
-            _ => trial.core.require_replicas(committed, true).is_ok(),
+            _ => test.healthy.require_replicas(committed, true).is_ok(),
         };
         if has_ended {
-            return Ok(trial.core.now);
+            return Ok(test.healthy.now);
         }
     }
     Err(failure.into())

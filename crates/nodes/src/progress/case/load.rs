@@ -1,6 +1,6 @@
-//! How often steady clients send, and for how long.
+//! How often sustained clients send, and for how long.
 
-use super::trial::{End, Trial};
+use super::liveness_test::{End, LivenessTest};
 use crate::progress::Reason;
 use crate::progress::clients::{Saturation, Streams};
 use crate::progress::effort::{ROUNDS_MAX, THIN_ROUNDS};
@@ -57,61 +57,61 @@ impl Load {
         self.saturation = Saturation::default();
     }
 
-    pub fn begin(&mut self, trial: &Trial<'_, '_>) {
-        self.cost = Cost { first_step: trial.driver.state.busy_steps, ..Cost::default() };
+    pub fn begin(&mut self, test: &LivenessTest<'_, '_>) {
+        self.cost = Cost { first_step: test.driver.state.busy_steps, ..Cost::default() };
     }
 
     /// The ticks between two rounds of requests.
-    fn pace(&self, trial: &Trial<'_, '_>) -> u64 {
-        self.planned_pace(trial).max(self.densest_pace(trial))
+    fn interval(&self, test: &LivenessTest<'_, '_>) -> u64 {
+        self.planned_interval(test).max(self.densest_interval(test))
     }
 
-    fn densest_pace(&self, trial: &Trial<'_, '_>) -> u64 {
-        if self.is_gentle { trial.driver.state.delays.latency.round_trip() } else { 1 }
+    fn densest_interval(&self, test: &LivenessTest<'_, '_>) -> u64 {
+        if self.is_gentle { test.driver.state.delays.latency.round_trip() } else { 1 }
     }
 
     /// Whether the clients send less often than they could, to save effort.
-    fn is_sparse(&self, trial: &Trial<'_, '_>) -> bool {
-        self.planned_pace(trial) > self.densest_pace(trial)
+    fn is_sparse(&self, test: &LivenessTest<'_, '_>) -> bool {
+        self.planned_interval(test) > self.densest_interval(test)
     }
 
-    fn planned_pace(&self, trial: &Trial<'_, '_>) -> u64 {
-        let bounds = trial.core.bounds;
-        let is_burst = self.first_success.is_some_and(|it| trial.core.now < it + BURST_TICKS);
+    fn planned_interval(&self, test: &LivenessTest<'_, '_>) -> u64 {
+        let bounds = test.healthy.bounds;
+        let is_burst = self.first_success.is_some_and(|it| test.healthy.now < it + BURST_TICKS);
         match self.plan {
             Plan::Unchosen | Plan::Dense => 1,
             Plan::Thin { .. } if is_burst => 1,
             Plan::Thin { .. } => bounds.window.div_ceil(THIN_ROUNDS),
             Plan::Suspect { settles_first } => {
                 let length = bounds.answer + if settles_first { 0 } else { bounds.settle };
-                length.div_ceil(trial.effort().suspect_rounds).max(1)
+                length.div_ceil(test.effort().suspect_rounds).max(1)
             }
         }
     }
 
     /// With a latency, the clients pause too late for a trailing replica: a round trip of their writes is waiting by then.
-    pub fn may_have_overloaded(&self, trial: &Trial<'_, '_>) -> bool {
-        let is_recent = |time| trial.core.now <= time + trial.core.bounds.answer;
-        trial.driver.state.delays.latency.ticks > 1 && self.trailed_at.is_some_and(is_recent)
+    pub fn may_have_overloaded(&self, test: &LivenessTest<'_, '_>) -> bool {
+        let is_recent = |time| test.healthy.now <= time + test.healthy.bounds.answer;
+        test.driver.state.delays.latency.ticks > 1 && self.trailed_at.is_some_and(is_recent)
     }
 
     /// What a whole window of good service leaves open.
-    pub fn gap(&self, trial: &Trial<'_, '_>) -> Option<Reason> {
+    pub fn inconclusive(&self, test: &LivenessTest<'_, '_>) -> Option<Reason> {
         match self.plan {
             Plan::Thin { is_rehearsed: false } => Some(Reason::LongWindow),
-            Plan::Suspect { .. } if self.is_sparse(trial) => Some(Reason::SuspectedStall),
+            Plan::Suspect { .. } if self.is_sparse(test) => Some(Reason::SuspectedStall),
             _ => None,
         }
     }
 
     /// The limit that it has reached, if it has.
-    pub fn limit(&self, trial: &Trial<'_, '_>) -> Option<Reason> {
+    pub fn limit(&self, test: &LivenessTest<'_, '_>) -> Option<Reason> {
         let Cost { first_step, accepted_rounds, served_rounds, paused_rounds } = self.cost;
-        let effort = trial.effort();
+        let effort = test.effort();
         if let Plan::Suspect { .. } = self.plan {
             // Such a load is unlikely to show the stall, and cannot refute it.
-            let is_futile = self.is_sparse(trial) && served_rounds > effort.dense_window;
-            if is_futile || trial.driver.state.busy_steps - first_step > effort.suspect_steps {
+            let is_futile = self.is_sparse(test) && served_rounds > effort.dense_window;
+            if is_futile || test.driver.state.busy_steps - first_step > effort.suspect_steps {
                 return Some(Reason::SuspectedStall);
             }
         }
@@ -124,39 +124,39 @@ impl Load {
     /// Sends a round of requests if one is due, and lets time pass.
     pub fn tick(
         &mut self,
-        trial: &mut Trial<'_, '_>,
+        test: &mut LivenessTest<'_, '_>,
         streams: &mut Streams,
         window: &mut Window,
     ) -> Result<(), End> {
-        let now = trial.core.now;
-        let pace = self.pace(trial);
-        let writes = trial.driver.world().shared.clients.writes.into();
-        self.saturation.observe(&trial.core, writes, &trial.driver.state.delays);
+        let now = test.healthy.now;
+        let interval = self.interval(test);
+        let writes = test.driver.world().shared.clients.writes.into();
+        self.saturation.observe(&test.healthy, writes, &test.driver.state.delays);
         if self.saturation.is_saturated() {
             self.trailed_at = Some(now);
         }
         if now >= self.next_round {
-            self.next_round = now + pace;
+            self.next_round = now + interval;
             if self.saturation.is_saturated() {
                 self.cost.paused_rounds += 1;
-                window.postpone(pace);
-                streams.postpone(pace, &mut trial.driver.state.requests, now);
+                window.postpone(interval);
+                streams.postpone(interval, &mut test.driver.state.requests, now);
             } else {
-                streams.send(trial.driver, &trial.core)?;
-                let requests = &trial.driver.state.requests;
+                streams.send(test.driver, &test.healthy)?;
+                let requests = &test.driver.state.requests;
                 let is_open = requests.open.last().is_some_and(|it| it.at == now);
                 self.cost.accepted_rounds += u64::from(is_open || requests.served_at == Some(now));
             }
         }
-        trial.advance(self.next_round - now)?;
-        streams.take_answers(trial.driver, &trial.core, pace);
+        test.advance(self.next_round - now)?;
+        streams.take_answers(test.driver, &test.healthy, interval);
         let served = streams.attempts().map(|it| it.served).min().flatten();
         if served > self.served {
             self.served = served;
             self.cost.served_rounds += 1;
             if self.first_success.is_none() {
-                self.first_success = Some(trial.core.now);
-                self.next_round = trial.core.now;
+                self.first_success = Some(test.healthy.now);
+                self.next_round = test.healthy.now;
             }
         }
         Ok(())

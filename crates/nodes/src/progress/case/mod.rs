@@ -1,15 +1,15 @@
-//! Plays a case of `responsive`: its last events, and then a [trial] with its clients.
+//! Plays a case of `responsive`: its last events, and then a [liveness test](liveness_test) with its clients.
 
+mod baseline;
 mod circumstances;
 mod events;
 mod forecast;
+mod liveness_test;
 mod load;
-mod lone;
 mod rehearsal;
+mod sequential;
 mod short_timers;
-mod steady;
-mod trial;
-mod twin;
+mod sustained;
 
 pub(crate) use forecast::ticks_until_wait_ends;
 
@@ -19,7 +19,7 @@ use super::scripts::Recovery;
 use super::{Halt, Stall, Verdict};
 use crate::progress::plan::{Case, Event, Workload};
 use events::Prelude;
-use trial::Trial;
+use liveness_test::LivenessTest;
 
 /// Plays a case from the end of the run on. The usual recovery follows, with its checks of safety. Returns the verdict,
 /// and the faults under which the clients began.
@@ -40,17 +40,17 @@ pub(super) fn play(
         return Ok((Verdict::Held, outage));
     }
     driver.end_drift()?;
-    let mut trial = Trial::new(driver, whole.as_deref());
-    let verdict = trial.judge(|trial| match workload {
+    let mut test = LivenessTest::new(driver, whole.as_deref());
+    let verdict = test.judge(|test| match workload {
         Workload::NoClients => Ok(None),
-        _ if workload.is_load() => steady::play(trial, workload, None),
-        _ => lone::play(trial, workload),
+        _ if workload.is_load() => sustained::play(test, workload, None),
+        _ => sequential::play(test, workload),
     })?;
     let verdict = match verdict {
         Verdict::Held => Verdict::Held,
         Verdict::NotJudged(reason) => Verdict::NotJudged(reason),
         Verdict::Violated(failure) => {
-            let bounds = trial.core.bounds;
+            let bounds = test.healthy.bounds;
             let outage = driver.state.outage;
             let wait = Wait::of(driver.simulator, driver.world(), outage.nodes());
             let latency = case.latency();

@@ -9,7 +9,7 @@ pub(super) use streams::Streams;
 pub(super) use timed::TimedClients;
 
 use super::driver::RequestKind;
-use super::judge::{Attempts, Core};
+use super::judge::{Attempts, HealthyNodes};
 use crate::progress::plan::Workload;
 use crate::world::setup::Setup;
 use crate::{Id, Level, step};
@@ -35,13 +35,13 @@ impl Client {
     }
 
     /// `pace` is the number of ticks in a round of requests.
-    pub fn back_off(&mut self, core: &Core, pace: u64, dice: &mut Dice) {
+    pub fn back_off(&mut self, healthy: &HealthyNodes, interval: u64, dice: &mut Dice) {
         self.attempts.refusals += 1;
-        self.turn_to_next(core.serving);
+        self.turn_to_next(healthy.serving);
         // A fixed pause could fall in step with a timer.
-        let rounds = (1 + self.attempts.refusals / core.serving.len().max(1)).min(PAUSE_MAX);
-        let longest = u32::try_from(rounds as u64 * pace).unwrap_or(u32::MAX);
-        self.resumes_at = core.now + 1 + u64::from(dice.below(longest));
+        let rounds = (1 + self.attempts.refusals / healthy.serving.len().max(1)).min(PAUSE_MAX);
+        let longest = u32::try_from(rounds as u64 * interval).unwrap_or(u32::MAX);
+        self.resumes_at = healthy.now + 1 + u64::from(dice.below(longest));
     }
 
     fn note_success(&mut self, sent_at: u64, now: u64) {

@@ -2,7 +2,7 @@
 
 use crate::Id;
 use crate::progress::driver::Delays;
-use crate::progress::judge::Core;
+use crate::progress::judge::HealthyNodes;
 use highwater_invariants::MAX_NODES;
 use std::collections::VecDeque;
 
@@ -51,17 +51,17 @@ impl Saturation {
     }
 
     /// Call it in each tick, with the number of writes so far.
-    pub fn observe(&mut self, core: &Core, writes: usize, delays: &Delays) {
-        let leader = core.replicas.leader();
+    pub fn observe(&mut self, healthy: &HealthyNodes, writes: usize, delays: &Delays) {
+        let leader = healthy.replicas.leader();
         let leader_end = leader.map_or(0, |(_, log)| log.entries.len());
         let leader = leader.map(|&(node, _)| node);
         let longest = delays.latency.ticks.into();
         // Entries from two leaders may be under way, so it is unknown what their sender had.
         let is_unknown = longest > 1 && self.earlier.iter().any(|it| it.leader != leader);
         self.is_saturated = false;
-        for (node, log) in core.replicas.each() {
+        for (node, log) in healthy.replicas.each() {
             let delay = leader.map_or(longest, |leader| delays.last_delay(leader, *node));
-            let (least, most) = self.offered(core.now.saturating_sub(delay));
+            let (least, most) = self.offered(healthy.now.saturating_sub(delay));
             let replica = &mut self.replicas[node.index()];
             let end = log.entries.len();
             let before = replica.end.unwrap_or(end);
@@ -71,9 +71,10 @@ impl Saturation {
             // A snapshot is never up to date.
             let is_partial = end < expected && log.compacted() <= before && !is_unknown;
             if batch > 0 && (is_partial || replica.trailing.is_some()) {
-                replica.trailing = Some(core.now);
+                replica.trailing = Some(healthy.now);
             }
-            let is_stuck = replica.trailing.is_some_and(|it| core.now > it + core.bounds.timeout);
+            let is_stuck =
+                replica.trailing.is_some_and(|it| healthy.now > it + healthy.bounds.timeout);
             if end >= leader_end || is_stuck {
                 replica.trailing = None;
             }
@@ -83,8 +84,8 @@ impl Saturation {
             }
             self.is_saturated |= replica.trailing.is_some();
         }
-        let needed = self.earlier.partition_point(|it| it.at + longest > core.now) + 1;
+        let needed = self.earlier.partition_point(|it| it.at + longest > healthy.now) + 1;
         self.earlier.truncate(needed);
-        self.earlier.push_front(Supply { at: core.now, leader, end: leader_end, writes });
+        self.earlier.push_front(Supply { at: healthy.now, leader, end: leader_end, writes });
     }
 }

@@ -3,7 +3,7 @@
 use super::{Client, kinds};
 use crate::progress::Halt;
 use crate::progress::driver::{Driver, RequestKind, Requests};
-use crate::progress::judge::{Attempts, Core};
+use crate::progress::judge::{Attempts, HealthyNodes};
 use crate::progress::plan::Workload;
 
 /// Number of readers, and of writers, in [`Workload::Busy`].
@@ -44,42 +44,43 @@ impl Streams {
     }
 
     /// Sends one round of requests.
-    pub fn send(&self, driver: &mut Driver<'_>, core: &Core) -> Result<(), Halt> {
+    pub fn send(&self, driver: &mut Driver<'_>, healthy: &HealthyNodes) -> Result<(), Halt> {
         for (number, stream) in self.streams.iter().enumerate() {
             let Client { attempts, node, resumes_at } = stream.client;
-            for _ in 0..self.room(number, driver, core) {
-                let can_ask = core.serving.contains(&node) && driver.world().runs(node);
-                if core.now >= resumes_at && can_ask {
+            for _ in 0..self.room(number, driver, healthy) {
+                let can_ask = healthy.serving.contains(&node) && driver.world().runs(node);
+                if healthy.now >= resumes_at && can_ask {
                     driver.send(attempts.kind, node, Some(number))?;
                 }
             }
         }
-        self.probe(driver, core)
+        self.probe(driver, healthy)
     }
 
     /// The number of requests that a stream sends in this round.
-    fn room(&self, number: usize, driver: &Driver<'_>, core: &Core) -> usize {
+    fn room(&self, number: usize, driver: &Driver<'_>, healthy: &HealthyNodes) -> usize {
         let Stream { client, fastest } = &self.streams[number];
         let mut open = driver.state.requests.open.iter().filter(|it| it.client == Some(number));
         if self.workload == Workload::Busy {
             return BUSY_CLIENTS.saturating_sub(open.count());
         }
         let usual =
-            fastest.unwrap_or(core.bounds.timeout / 4) + driver.state.delays.latency.jitter();
+            fastest.unwrap_or(healthy.bounds.timeout / 4) + driver.state.delays.latency.jitter();
         // A queue that moves, but grows, shows that the protocol is at its capacity.
         let is_queued = open.next().is_some_and(|oldest| {
             oldest.waits_since > oldest.at
                 && client.attempts.served <= Some(oldest.at)
-                && core.now - oldest.at > 2 * usual
+                && healthy.now - oldest.at > 2 * usual
         });
         usize::from(!is_queued)
     }
 
-    fn probe(&self, driver: &mut Driver<'_>, core: &Core) -> Result<(), Halt> {
+    fn probe(&self, driver: &mut Driver<'_>, healthy: &HealthyNodes) -> Result<(), Halt> {
         let is_free = driver.state.requests.awaited().all(|it| it.client != Some(PROBE));
         if is_free && driver.state.dice.chance(1, PROBE_ROUNDS) {
-            let index = driver.state.dice.below(core.serving.len() as u32) as usize;
-            if let Some(node) = core.serving.iter().nth(index).filter(|&it| driver.world().runs(it))
+            let index = driver.state.dice.below(healthy.serving.len() as u32) as usize;
+            if let Some(node) =
+                healthy.serving.iter().nth(index).filter(|&it| driver.world().runs(it))
             {
                 let kind = driver.state.dice.pick(&self.kinds);
                 driver.send(kind, node, Some(PROBE))?;
@@ -98,23 +99,23 @@ impl Streams {
         }
     }
 
-    pub fn take_answers(&mut self, driver: &mut Driver<'_>, core: &Core, pace: u64) {
+    pub fn take_answers(&mut self, driver: &mut Driver<'_>, healthy: &HealthyNodes, interval: u64) {
         for (sent, serves) in std::mem::take(&mut driver.state.requests.answered) {
             let stream = self.streams.iter_mut().find(|it| it.client.attempts.kind == sent.kind);
             let Some(Stream { client, fastest }) = stream else { continue };
             if serves {
-                client.note_success(sent.at, core.now);
+                client.note_success(sent.at, healthy.now);
                 if sent.client != Some(PROBE) {
                     client.node = sent.node;
                 }
-                *fastest = Some(fastest.unwrap_or(u64::MAX).min(core.now - sent.at));
-            } else if sent.node == client.node && core.now >= client.resumes_at {
-                client.back_off(core, pace, &mut driver.state.dice);
+                *fastest = Some(fastest.unwrap_or(u64::MAX).min(healthy.now - sent.at));
+            } else if sent.node == client.node && healthy.now >= client.resumes_at {
+                client.back_off(healthy, interval, &mut driver.state.dice);
             }
         }
         for Stream { client, .. } in &mut self.streams {
-            if !core.serving.contains(&client.node) {
-                client.turn_to_next(core.serving);
+            if !healthy.serving.contains(&client.node) {
+                client.turn_to_next(healthy.serving);
             }
         }
     }

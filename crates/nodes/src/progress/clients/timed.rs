@@ -3,7 +3,7 @@
 use super::{Client, kinds};
 use crate::progress::Halt;
 use crate::progress::driver::{Driver, RequestKind};
-use crate::progress::judge::Core;
+use crate::progress::judge::HealthyNodes;
 use crate::progress::plan::Workload;
 
 /// One for each strong kind of requests.
@@ -59,19 +59,19 @@ impl TimedClients {
         }
     }
 
-    pub fn send(&mut self, driver: &mut Driver<'_>, core: &Core) -> Result<(), Halt> {
+    pub fn send(&mut self, driver: &mut Driver<'_>, healthy: &HealthyNodes) -> Result<(), Halt> {
         for (number, Timed { client, waits_since, .. }) in self.0.iter_mut().enumerate() {
             let last =
                 driver.state.requests.awaited().filter(|it| it.client == Some(number)).last();
             // A lost request must not make a pause.
-            let is_waiting = last.is_some_and(|it| core.now < it.at + core.bounds.window);
-            if is_waiting || core.now < client.resumes_at {
+            let is_waiting = last.is_some_and(|it| healthy.now < it.at + healthy.bounds.window);
+            if is_waiting || healthy.now < client.resumes_at {
                 continue;
             }
-            if !core.serving.contains(&client.node) {
-                client.turn_to_next(core.serving);
+            if !healthy.serving.contains(&client.node) {
+                client.turn_to_next(healthy.serving);
             }
-            waits_since.get_or_insert(core.now);
+            waits_since.get_or_insert(healthy.now);
             if driver.world().runs(client.node) {
                 driver.send(client.attempts.kind, client.node, Some(number))?;
             }
@@ -80,23 +80,23 @@ impl TimedClients {
     }
 
     /// With long timers, a client rests for less than `pace` ticks after a success. No slow node catches up in that time.
-    pub fn take_answers(&mut self, driver: &mut Driver<'_>, core: &Core, pace: u64) {
+    pub fn take_answers(&mut self, driver: &mut Driver<'_>, healthy: &HealthyNodes, interval: u64) {
         let dice = &mut driver.state.dice;
         for (sent, serves) in std::mem::take(&mut driver.state.requests.answered) {
             let Some(timed) = sent.client.and_then(|it| self.0.get_mut(it)) else { continue };
             if !serves {
-                timed.client.back_off(core, pace, dice);
+                timed.client.back_off(healthy, interval, dice);
             } else if let Some(since) = timed.waits_since.take() {
-                let wait = (core.now - since).max(1);
+                let wait = (healthy.now - since).max(1);
                 timed.waits.shortest = timed.waits.shortest.min(wait);
                 timed.waits.longest = timed.waits.longest.max(wait);
-                timed.client.note_success(sent.at, core.now);
-                timed.client.resumes_at += u64::from(dice.below(pace as u32));
+                timed.client.note_success(sent.at, healthy.now);
+                timed.client.resumes_at += u64::from(dice.below(interval as u32));
             }
         }
         for timed in &mut self.0 {
             if let Some(since) = timed.waits_since {
-                timed.waits.longest = timed.waits.longest.max(core.now + 1 - since);
+                timed.waits.longest = timed.waits.longest.max(healthy.now + 1 - since);
             }
         }
     }

@@ -20,7 +20,7 @@ pub(super) use snapshot::Snapshot;
 pub(crate) use time::longest_timeout;
 
 use super::judge::quorum::Quorum;
-use crate::progress::plan::{Harm, Latency, Stress};
+use crate::progress::plan::{Latency, NodeFault, Stress};
 use crate::world::{Effects, Simulator, World};
 use crate::{Id, Step};
 use budget::Budget;
@@ -128,19 +128,19 @@ impl<'r> Driver<'r> {
         stopped.iter().try_for_each(|node| self.take(Step::Restart { node, choice: 0 }).map(drop))
     }
 
-    pub fn harm(&mut self, node: Id, harm: Harm) -> Result<(), Halt> {
+    pub fn inject(&mut self, node: Id, fault: NodeFault) -> Result<(), Halt> {
         let others = (self.simulator.all() - [node].into()).into_iter();
-        let steps = match harm {
-            Harm::Down => vec![Step::Crash { node }],
-            Harm::Restarts => vec![Step::Crash { node }, Step::Restart { node, choice: 0 }],
-            Harm::Paused => vec![Step::Pause { node }],
-            Harm::CutOff => vec![Step::Partition { nodes: [node].into() }],
-            Harm::Slow => Vec::new(),
-            Harm::SendsOnly => others.map(|from| Step::Cut { from, to: node }).collect(),
-            Harm::ReceivesOnly => others.map(|to| Step::Cut { from: node, to }).collect(),
+        let steps = match fault {
+            NodeFault::Down => vec![Step::Crash { node }],
+            NodeFault::Restarts => vec![Step::Crash { node }, Step::Restart { node, choice: 0 }],
+            NodeFault::Paused => vec![Step::Pause { node }],
+            NodeFault::CutOff => vec![Step::Partition { nodes: [node].into() }],
+            NodeFault::Slow => Vec::new(),
+            NodeFault::SendsOnly => others.map(|from| Step::Cut { from, to: node }).collect(),
+            NodeFault::ReceivesOnly => others.map(|to| Step::Cut { from: node, to }).collect(),
         };
-        if harm != Harm::Restarts {
-            self.state.outage.add(node, harm);
+        if fault != NodeFault::Restarts {
+            self.state.outage.add(node, fault);
             self.executor.note_outage(self.state.outage);
         }
         steps.into_iter().try_for_each(|step| self.take(step).map(drop))

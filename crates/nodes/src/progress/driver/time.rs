@@ -38,11 +38,11 @@ impl Driver<'_> {
         self.state.ticks
     }
 
-    /// Of the core alone: a node that is cut off may back off for ever.
+    /// Of the healthy nodes alone: a node that is cut off may back off for ever.
     pub fn longest_timeout(&mut self) -> u64 {
-        let core = self.simulator.all() - self.state.outage.nodes();
+        let healthy = self.simulator.all() - self.state.outage.nodes();
         let latency = self.state.delays.latency.ticks;
-        longest_timeout(&self.simulator, self.executor.world(), core, latency)
+        longest_timeout(&self.simulator, self.executor.world(), healthy, latency)
     }
 
     pub fn end_drift(&mut self) -> Result<(), Halt> {

@@ -145,15 +145,15 @@ impl Replicas {
     }
 
     /// The nodes that do not know of the last committed value, and one that does.
-    pub fn unaware(&self) -> Option<(Set<Id>, Id)> {
+    pub fn without_hw(&self) -> Option<(Set<Id>, Id)> {
         let (best, log) = self.best()?;
         let ends = self
             .logs()
             .map(|it| end_of_values(&it.entries[..log.committed.entries().min(it.entries.len())]));
         // The snapshot of one node may hide a value that another still shows.
         let end = ends.max()?;
-        let unaware = self.0.iter().filter(|(_, it)| it.committed.entries() < end);
-        Some((unaware.map(|&(node, _)| node).collect::<Set<_>>(), *best))
+        let without_hw = self.0.iter().filter(|(_, it)| it.committed.entries() < end);
+        Some((without_hw.map(|&(node, _)| node).collect::<Set<_>>(), *best))
             .filter(|it| !it.0.is_empty())
     }
 

@@ -1,4 +1,4 @@
-//! The ways in which a core can fail its clients.
+//! The ways in which healthy nodes can fail their clients.
 
 use crate::progress::driver::{RequestKind, Sent};
 use crate::{Id, Request};
@@ -6,7 +6,7 @@ use crate::{Id, Request};
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Failure {
     Unanswered(Sent),
-    /// A request from before the core had settled has no answer.
+    /// A request from before the nodes had settled has no answer.
     Forgotten(Request, Id),
     /// No request of this kind succeeds.
     Refused(RequestKind),
@@ -14,7 +14,7 @@ pub(crate) enum Failure {
     StaysOut(Id),
     LeavesIsr(Id),
     /// It does not learn the HW.
-    Unaware(Id),
+    HwNotLearned(Id),
     Delayed(Delay),
 }
 
@@ -24,7 +24,7 @@ pub(crate) struct Delay {
     pub kind: RequestKind,
     /// `None` after a refusal.
     pub request: Option<Request>,
-    /// The longest wait in the twin run, and the bound that follows from it.
+    /// The longest wait in the baseline run, and the bound that follows from it.
     pub usual: u64,
     pub bound: u64,
 }
@@ -46,7 +46,7 @@ impl Failure {
             | Self::Lags(node)
             | Self::StaysOut(node)
             | Self::LeavesIsr(node)
-            | Self::Unaware(node) => Some(node),
+            | Self::HwNotLearned(node) => Some(node),
             Self::Refused(_) | Self::Delayed(_) => None,
         }
     }
@@ -81,7 +81,7 @@ impl Failure {
                 },
                 format!("a {kind} takes more than {bound} ticks"),
             ),
-            Self::Unaware(node) => ("hw-not-learned", format!("{node} does not learn the HW")),
+            Self::HwNotLearned(node) => ("hw-not-learned", format!("{node} does not learn the HW")),
         }
     }
 }

@@ -1,14 +1,14 @@
-//! Judges the claim `responsive`: once a healthy core has had time to settle, it answers, serves and replicates.
+//! Judges the claim `responsive`: once the healthy nodes have had time to settle, they answer, serve and replicate.
 //!
 //! The time to settle is generous, and most runs need little of it. So a case holds as soon as service has been good for
-//! a while. A [`Failure`] counts only if it also happens after that whole time, and has no [`excuse`].
+//! a while. A [`Failure`] counts only if it also happens after that whole time, and has no [`exemption`].
 //!
 //! This module reads observations, and takes no steps.
 
 mod bounds;
 pub(super) mod convergence;
-mod core;
 mod failure;
+mod healthy;
 pub(super) mod quorum;
 mod recovered;
 mod settling;
@@ -17,9 +17,9 @@ pub(super) mod stall;
 mod tests;
 mod window;
 
-pub(super) use self::core::{Attempts, Core};
 pub(crate) use bounds::{Bounds, wait_beside_slow_follower};
 pub(crate) use failure::{Delay, Failure};
+pub(super) use healthy::{Attempts, HealthyNodes};
 pub(crate) use recovered::Recovered;
 pub(super) use settling::Settling;
 pub(crate) use stall::Stall;
@@ -38,10 +38,12 @@ pub(crate) enum Verdict<V = Stall> {
 
 impl Verdict<Failure> {
     /// The verdict on a case that has left something open on its way.
-    pub(super) fn despite(self, gap: Option<Reason>) -> Self {
-        match (self, gap) {
-            (Self::Held, Some(gap)) => Self::NotJudged(gap),
-            (Self::NotJudged(reason), Some(gap)) => Self::NotJudged(reason.max(gap)),
+    pub(super) fn despite(self, inconclusive: Option<Reason>) -> Self {
+        match (self, inconclusive) {
+            (Self::Held, Some(inconclusive)) => Self::NotJudged(inconclusive),
+            (Self::NotJudged(reason), Some(inconclusive)) => {
+                Self::NotJudged(reason.max(inconclusive))
+            }
             _ => self,
         }
     }
@@ -50,9 +52,9 @@ impl Verdict<Failure> {
 /// Why a stress has shown less than the model claims. Of several reasons, the last in this list counts.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(crate) enum Reason {
-    // The excuses of a protocol.
+    // The exemptions of a protocol.
     /// The healthy nodes are too few, or none of them may lead.
-    SmallCore,
+    TooFewHealthy,
     /// One-way faults are claimed only of followers.
     OneWayLeader,
     /// So is slowness.
@@ -69,7 +71,7 @@ pub(crate) enum Reason {
     Saturated,
     /// Service was good, but was not followed for as long as the timeouts need.
     LongWindow,
-    /// A run beside a slow follower was too long, or its twin did not serve.
+    /// A run beside a slow follower was too long, or its baseline run did not serve.
     NotCompared,
     /// Service fails, but the load has ended before the bounds. Such a run is undecided.
     SuspectedStall,
@@ -88,7 +90,7 @@ pub(super) enum Observation {
     Incomplete(Reason),
 }
 
-/// All that may excuse a core.
+/// All that may exempt the healthy nodes.
 #[derive(Clone, Copy)]
 pub(super) struct Circumstances {
     pub has_quorum: bool,
@@ -116,13 +118,13 @@ pub(super) fn verdict(observation: &Observation) -> Verdict<Failure> {
         Observation::Served => Verdict::Held,
         Observation::Incomplete(reason) => Verdict::NotJudged(reason),
         Observation::Failed(failure, circumstances) => {
-            excuse(failure, circumstances).map_or(Verdict::Violated(failure), Verdict::NotJudged)
+            exemption(failure, circumstances).map_or(Verdict::Violated(failure), Verdict::NotJudged)
         }
     }
 }
 
-/// Every reason for which a settled core may fail its clients.
-pub(super) fn excuse(failure: Failure, circumstances: Circumstances) -> Option<Reason> {
+/// Every reason for which settled nodes may fail their clients.
+pub(super) fn exemption(failure: Failure, circumstances: Circumstances) -> Option<Reason> {
     let Circumstances { damaged, absent, candidate, .. } = circumstances;
     let is_damaged = failure.node().is_some_and(|node| damaged.contains(&node));
     if is_damaged && !absent.is_empty() {
@@ -133,11 +135,11 @@ pub(super) fn excuse(failure: Failure, circumstances: Circumstances) -> Option<R
         return None;
     }
     match candidate {
-        _ if !circumstances.has_quorum => Some(Reason::SmallCore),
+        _ if !circumstances.has_quorum => Some(Reason::TooFewHealthy),
         Candidate::OneWay => Some(Reason::OneWayLeader),
         Candidate::Slow => Some(Reason::SlowLeader),
         // Earlier faults may have shrunk the ISR. Without any, the protocol has done that to itself.
-        Candidate::Nobody if !circumstances.has_lost_one_of_whole => Some(Reason::SmallCore),
+        Candidate::Nobody if !circumstances.has_lost_one_of_whole => Some(Reason::TooFewHealthy),
         Candidate::Nobody | Candidate::Healthy => None,
     }
 }

@@ -3,7 +3,7 @@
 use crate::api::members::Members;
 use crate::progress::driver::Driver;
 use crate::progress::driver::healing::impaired;
-use crate::progress::plan::{Harm, Target};
+use crate::progress::plan::{NodeFault, Target};
 use crate::world::setup::Part;
 use crate::{Id, Limit, LogView};
 use highwater_engine::collections::Set;
@@ -74,7 +74,7 @@ impl Voters {
     }
 }
 
-/// Whether one more node may leave the core.
+/// Whether one more node may fail.
 pub(in crate::progress) fn can_spare(driver: &mut Driver<'_>, node: Id) -> bool {
     let out = driver.state.outage.nodes() | [node].into();
     out.len() < driver.simulator.nodes
@@ -82,11 +82,11 @@ pub(in crate::progress) fn can_spare(driver: &mut Driver<'_>, node: Id) -> bool 
             || Voters::observe(driver).are_enough_without(driver, out))
 }
 
-/// Draws a node of the core in this role, which the model can do without.
+/// Draws a healthy node in this role, which the model can do without.
 pub(in crate::progress) fn draw_victim(
     driver: &mut Driver<'_>,
     target: Target,
-    harm: Harm,
+    fault: NodeFault,
 ) -> Option<Id> {
     let simulator = driver.simulator;
     let leader = driver.leader();
@@ -99,8 +99,8 @@ pub(in crate::progress) fn draw_victim(
     };
     let mut all: Vec<_> = (candidates - driver.state.outage.nodes()).into_iter().collect();
     all.retain(|&node| {
-        driver.world().may_hit(simulator, harm.fault(), node).is_ok()
-            && (harm == Harm::Restarts || can_spare(driver, node))
+        driver.world().may_hit(simulator, fault.kind(), node).is_ok()
+            && (fault == NodeFault::Restarts || can_spare(driver, node))
     });
     if all.is_empty() {
         return None;

@@ -20,7 +20,7 @@ pub(crate) struct Recovered {
     pub target: Option<usize>,
     /// Whether clients are not served, and the faults so far exceed their limits among the present voters.
     pub is_beyond_limits: bool,
-    /// Whether a failure of `serving_while_down` was excused, because further nodes were damaged or recovering.
+    /// Whether a failure of `serving_while_down` was exempt, because further nodes were damaged or recovering.
     pub had_too_few_fit: bool,
     pub stress: Stress,
     /// The faults under which a case was judged.

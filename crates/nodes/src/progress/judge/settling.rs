@@ -1,10 +1,10 @@
-//! The time that a core has to settle. It passes while there is a leader, and stands still while a repair advances.
+//! The time that the healthy nodes have to settle. It passes while there is a leader, and stands still while a repair advances.
 
-use super::Core;
+use super::HealthyNodes;
 use highwater_invariants::LeaderEpoch;
 use std::collections::BTreeSet;
 
-/// Number of leaders after which the repair of logs is no excuse any more.
+/// Number of leaders after which the repair of logs is no exemption any more.
 const LEADERS_MAX: usize = 8;
 
 #[derive(Clone)]
@@ -14,7 +14,7 @@ pub(in crate::progress) struct Settling {
     pub entries: usize,
     /// The ticks with a leader whose followers need no repair.
     orderly: u64,
-    /// The epochs in which the core has had a leader.
+    /// The epochs in which they have had a leader.
     led: BTreeSet<LeaderEpoch>,
     repair: Option<Repair>,
 }
@@ -34,12 +34,12 @@ impl Settling {
     }
 
     /// Counts the ticks that have just passed.
-    pub fn pass(&mut self, ticks: u64, core: &Core) {
-        let Some((_, leader)) = core.replicas.leader() else { return };
+    pub fn pass(&mut self, ticks: u64, healthy: &HealthyNodes) {
+        let Some((_, leader)) = healthy.replicas.leader() else { return };
         if self.led.insert(leader.epoch) {
             self.repair = None;
         }
-        let left = core.replicas.distance_from(leader, self.entries);
+        let left = healthy.replicas.distance_from(leader, self.entries);
         if left == 0 || self.led.len() > LEADERS_MAX {
             self.orderly += ticks;
             self.repair = None;
@@ -51,10 +51,10 @@ impl Settling {
         }
     }
 
-    pub fn is_over(&self, core: &Core) -> bool {
+    pub fn is_over(&self, healthy: &HealthyNodes) -> bool {
         let stuck = self.repair.and_then(|it| it.stalled.checked_sub(it.granted?)).unwrap_or(0);
-        self.orderly + stuck >= core.bounds.settle
-            || core.now - self.began >= core.bounds.settle_max
+        self.orderly + stuck >= healthy.bounds.settle
+            || healthy.now - self.began >= healthy.bounds.settle_max
     }
 
     /// The ticks since a repair has last shown in the logs.
@@ -63,10 +63,10 @@ impl Settling {
     }
 
     /// Whether it is over, unless a repair advances unseen, as when a leader probes backwards for a common entry.
-    pub fn needs_forecast(&self, core: &Core) -> bool {
+    pub fn needs_forecast(&self, healthy: &HealthyNodes) -> bool {
         self.repair.is_some_and(|it| it.granted.is_none())
-            && self.orderly + self.stalled() >= core.bounds.settle
-            && !self.is_over(core)
+            && self.orderly + self.stalled() >= healthy.bounds.settle
+            && !self.is_over(healthy)
     }
 
     /// Takes the ticks after which the repair would show without clients; `None` if it is stuck.

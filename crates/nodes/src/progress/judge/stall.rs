@@ -16,7 +16,7 @@ pub(crate) enum Stall {
     /// Without new writes, these nodes lack entries that the other one knows to be committed.
     WhileIdle(Set<Id>, Id),
     /// They have the entries, but do not know that these are committed.
-    Unaware(Set<Id>, Id),
+    HwNotLearned(Set<Id>, Id),
     /// Under load, nodes leave the ISR, at most this number of entries behind.
     LeftIsr {
         left: Set<Id>,
@@ -58,7 +58,7 @@ impl Stall {
     pub fn node(self) -> Option<Id> {
         match self {
             Self::WhileIdle(nodes, _)
-            | Self::Unaware(nodes, _)
+            | Self::HwNotLearned(nodes, _)
             | Self::LeftIsr { left: nodes, .. } => nodes.first(),
             Self::Unresponsive { failure, .. } => {
                 failure.node().filter(|_| self.request().is_none())
@@ -78,7 +78,10 @@ impl Stall {
 
     /// Whether a replica has the entries, and lacks only the HW.
     pub const fn is_of_hw(self) -> bool {
-        matches!(self, Self::Unaware(..) | Self::Unresponsive { failure: Failure::Unaware(_), .. })
+        matches!(
+            self,
+            Self::HwNotLearned(..) | Self::Unresponsive { failure: Failure::HwNotLearned(_), .. }
+        )
     }
 
     /// The ticks that a client may wait beside a slow follower, if one has waited longer.
@@ -89,7 +92,7 @@ impl Stall {
         }
     }
 
-    pub fn outside_core(self) -> Set<Id> {
+    pub fn faulty_nodes(self) -> Set<Id> {
         if let Self::Unresponsive { outage, .. } = self { outage.nodes() } else { Set::new() }
     }
 
@@ -107,10 +110,10 @@ impl Stall {
                 "no-catch-up-without-writes",
                 format!("{idle}, {lagging:?} lacks committed entries that {other} has"),
             ),
-            Self::Unaware(unaware, other) => (
+            Self::HwNotLearned(without_hw, other) => (
                 "no-hw-without-writes",
                 format!(
-                    "{idle}, the readers at {unaware:?} wait for the HW of {other}: they cannot see a committed write"
+                    "{idle}, the readers at {without_hw:?} wait for the HW of {other}: they cannot see a committed write"
                 ),
             ),
             Self::LeftIsr { left, leader, behind } => (
@@ -134,13 +137,13 @@ impl Stall {
             Self::Unresponsive { failure, outage, latency, workload, bounds, wait } => {
                 let (kind, words) = failure.in_words();
                 let clients = match workload {
-                    Workload::NoClients | Workload::LoneWrite | Workload::LoneRead => {
-                        "no other client sends"
-                    }
+                    Workload::NoClients
+                    | Workload::SequentialWrites
+                    | Workload::SequentialReads => "no other client sends",
                     Workload::Idle => "no client sends",
-                    Workload::SteadyWrites => "clients keep writing",
-                    Workload::SteadyReads => "clients keep reading",
-                    Workload::Steady | Workload::Busy => "clients keep sending",
+                    Workload::SustainedWrites => "clients keep writing",
+                    Workload::SustainedReads => "clients keep reading",
+                    Workload::Sustained | Workload::Busy => "clients keep sending",
                 };
                 // Under load, some follower always lags.
                 let is_cause = match wait {

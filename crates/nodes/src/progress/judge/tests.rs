@@ -7,7 +7,7 @@ const LEADER: Id = Id::new(0);
 const FOLLOWER: Id = Id::new(1);
 const REFUSED: Failure = Failure::Refused(RequestKind::WRITE);
 
-fn healthy() -> Circumstances {
+fn no_exemption() -> Circumstances {
     Circumstances {
         has_quorum: true,
         candidate: Candidate::Healthy,
@@ -23,10 +23,10 @@ fn silence() -> Failure {
 }
 
 /// A leader with 100 committed entries, and a follower with the first ones. The longest timeout is 10 ticks.
-fn core(now: u64, followed: usize, isr: &[Id]) -> Core {
+fn healthy(now: u64, followed: usize, isr: &[Id]) -> HealthyNodes {
     let log = |end| LogView::new(1, Value::all(end).map(|it| (1, it)), end);
     let leader = log(100).leading(true).with_isr(isr.iter().copied(), 1);
-    Core {
+    HealthyNodes {
         now,
         bounds: Bounds::new(None, 10, 100),
         replicas: Replicas::with_logs([leader, log(followed)]),
@@ -37,56 +37,62 @@ fn core(now: u64, followed: usize, isr: &[Id]) -> Core {
 }
 
 #[test]
-fn a_failure_is_a_violation_unless_it_is_excused() {
-    assert_eq!(verdict(&Observation::Failed(REFUSED, healthy())), Verdict::Violated(REFUSED));
-    let small = Circumstances { has_quorum: false, ..healthy() };
+fn a_failure_is_a_violation_unless_it_is_exempt() {
+    assert_eq!(verdict(&Observation::Failed(REFUSED, no_exemption())), Verdict::Violated(REFUSED));
+    let small = Circumstances { has_quorum: false, ..no_exemption() };
     assert_eq!(
         verdict(&Observation::Failed(REFUSED, small)),
-        Verdict::NotJudged(Reason::SmallCore)
+        Verdict::NotJudged(Reason::TooFewHealthy)
     );
 }
 
 #[test]
 fn only_a_violation_overrides_a_suspected_stall() {
-    let gap = Some(Reason::SuspectedStall);
-    for later in [Verdict::Held, Verdict::NotJudged(Reason::SmallCore)] {
-        assert_eq!(later.despite(gap), Verdict::NotJudged(Reason::SuspectedStall));
+    let inconclusive = Some(Reason::SuspectedStall);
+    for later in [Verdict::Held, Verdict::NotJudged(Reason::TooFewHealthy)] {
+        assert_eq!(later.despite(inconclusive), Verdict::NotJudged(Reason::SuspectedStall));
     }
-    assert_eq!(Verdict::Violated(REFUSED).despite(gap), Verdict::Violated(REFUSED));
+    assert_eq!(Verdict::Violated(REFUSED).despite(inconclusive), Verdict::Violated(REFUSED));
 }
 
 #[test]
 fn too_few_nodes_must_answer_if_the_model_claims_that() {
-    let small = Circumstances { has_quorum: false, answers_below_minimum: true, ..healthy() };
-    assert_eq!(excuse(silence(), small), None);
-    assert_eq!(excuse(REFUSED, small), Some(Reason::SmallCore));
+    let small = Circumstances { has_quorum: false, answers_below_minimum: true, ..no_exemption() };
+    assert_eq!(exemption(silence(), small), None);
+    assert_eq!(exemption(REFUSED, small), Some(Reason::TooFewHealthy));
 }
 
 #[test]
 fn only_earlier_faults_excuse_the_lack_of_a_candidate() {
-    let leaderless = Circumstances { candidate: Candidate::Nobody, ..healthy() };
-    assert_eq!(excuse(REFUSED, leaderless), Some(Reason::SmallCore));
-    assert_eq!(excuse(REFUSED, Circumstances { has_lost_one_of_whole: true, ..leaderless }), None);
-    let deaf = Circumstances { candidate: Candidate::OneWay, ..healthy() };
-    assert_eq!(excuse(REFUSED, deaf), Some(Reason::OneWayLeader));
+    let leaderless = Circumstances { candidate: Candidate::Nobody, ..no_exemption() };
+    assert_eq!(exemption(REFUSED, leaderless), Some(Reason::TooFewHealthy));
+    assert_eq!(
+        exemption(REFUSED, Circumstances { has_lost_one_of_whole: true, ..leaderless }),
+        None
+    );
+    let deaf = Circumstances { candidate: Candidate::OneWay, ..no_exemption() };
+    assert_eq!(exemption(REFUSED, deaf), Some(Reason::OneWayLeader));
 }
 
 #[test]
-fn a_damaged_node_is_excused_only_while_a_node_is_absent() {
-    let damaged = Circumstances { damaged: [FOLLOWER].into(), ..healthy() };
-    assert_eq!(excuse(silence(), damaged), None);
+fn a_damaged_node_is_exempt_only_while_a_node_is_absent() {
+    let damaged = Circumstances { damaged: [FOLLOWER].into(), ..no_exemption() };
+    assert_eq!(exemption(silence(), damaged), None);
     let alone = Circumstances { absent: [Id::new(2)].into(), ..damaged };
-    assert_eq!(excuse(silence(), alone), Some(Reason::Damaged));
-    assert_eq!(excuse(Failure::Lags(LEADER), alone), None);
+    assert_eq!(exemption(silence(), alone), Some(Reason::Damaged));
+    assert_eq!(exemption(Failure::Lags(LEADER), alone), None);
 }
 
 /// The tick and the result with which a final window ends, while new writes succeed.
-fn end_of_window(requests: &Requests, core: impl Fn(u64) -> Core) -> (u64, Result<bool, Failure>) {
+fn end_of_window(
+    requests: &Requests,
+    healthy: impl Fn(u64) -> HealthyNodes,
+) -> (u64, Result<bool, Failure>) {
     let mut window = Window::new(0, true);
     let mut results = (1..1000).map(|now| {
         let served =
             Attempts { kind: RequestKind::WRITE, since: now, refusals: 0, served: Some(now) };
-        (now, window.judge(&core(now), requests, [served].into_iter()))
+        (now, window.judge(&healthy(now), requests, [served].into_iter()))
     });
     results.find(|(_, result)| *result != Ok(false)).unwrap()
 }
@@ -95,7 +101,7 @@ fn end_of_window(requests: &Requests, core: impl Fn(u64) -> Core) -> (u64, Resul
 fn a_window_needs_three_timeouts_with_the_whole_isr() {
     let in_sync = |ticks: std::ops::Range<u64>| {
         let isr = |now| if ticks.contains(&now) { &[LEADER, FOLLOWER][..] } else { &[LEADER] };
-        end_of_window(&Requests::new(), |now| core(now, 100, isr(now)))
+        end_of_window(&Requests::new(), |now| healthy(now, 100, isr(now)))
     };
     assert_eq!(in_sync(5..1000), (35, Ok(true)));
     assert_eq!(in_sync(5..35), (35, Err(Failure::LeavesIsr(FOLLOWER))));
@@ -114,7 +120,7 @@ fn an_accepted_request_must_not_starve() {
     };
     let mut requests = Requests::new();
     requests.open.push(sent);
-    let ended = end_of_window(&requests, |now| core(now, 100, &[LEADER, FOLLOWER]));
+    let ended = end_of_window(&requests, |now| healthy(now, 100, &[LEADER, FOLLOWER]));
     assert_eq!(ended, (41, Err(Failure::Unanswered(sent))));
 }
 
@@ -123,12 +129,12 @@ fn the_time_to_settle_stands_still_only_while_a_repair_advances() {
     let settled_at = |followed: fn(u64) -> u64, forecast| {
         let mut settling = Settling::new(0, 100);
         (1..10_000).find(|&now| {
-            let core = core(now, followed(now).min(100) as usize, &[LEADER]);
-            settling.pass(1, &core);
-            if settling.needs_forecast(&core) {
+            let healthy = healthy(now, followed(now).min(100) as usize, &[LEADER]);
+            settling.pass(1, &healthy);
+            if settling.needs_forecast(&healthy) {
                 settling.grant(forecast);
             }
-            settling.is_over(&core)
+            settling.is_over(&healthy)
         })
     };
     assert_eq!(settled_at(|_| 100, None), Some(80));

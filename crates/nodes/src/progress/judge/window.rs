@@ -1,13 +1,13 @@
 //! Judges a stretch of service under load.
 
-use super::{Attempts, Core, Failure};
+use super::{Attempts, Failure, HealthyNodes};
 use crate::progress::driver::Requests;
 
 pub(in crate::progress) struct Window {
     began: u64,
-    /// Whether the core had settled by then, so that a failure counts.
+    /// Whether the nodes had settled by then, so that a failure counts.
     pub is_final: bool,
-    /// The time since which the whole core is in the ISR.
+    /// The time since which all healthy replicas are in the ISR.
     in_sync_since: Option<u64>,
     /// Its end, if that is earlier than the bounds say.
     pub cut_at: Option<u64>,
@@ -47,16 +47,16 @@ impl Window {
     /// has ended well.
     pub fn judge(
         &mut self,
-        core: &Core,
+        healthy: &HealthyNodes,
         requests: &Requests,
         mut clients: impl Iterator<Item = Attempts> + Clone,
     ) -> Result<bool, Failure> {
-        let Core { now, bounds, ref replicas, .. } = *core;
-        // Before the core has settled, a request may be lost for good.
+        let HealthyNodes { now, bounds, ref replicas, .. } = *healthy;
+        // Before the nodes have settled, a request may be lost for good.
         let patience = if self.is_final { bounds.answer } else { bounds.answer.min(bounds.window) };
-        core.require_answers(requests, patience)?;
-        clients.clone().try_for_each(|attempts| core.require_success(attempts))?;
-        match core.outsider() {
+        healthy.require_answers(requests, patience)?;
+        clients.clone().try_for_each(|attempts| healthy.require_success(attempts))?;
+        match healthy.outsider() {
             Some(node) if self.in_sync_since.is_some() => return Err(Failure::LeavesIsr(node)),
             Some(node) if now > self.began + bounds.answer => return Err(Failure::StaysOut(node)),
             Some(_) => return Ok(false),
@@ -73,7 +73,7 @@ impl Window {
             self.missing_since = now;
         }
         let has_writes = clients.clone().any(|it| !it.kind.is_read);
-        match core.require_replicas(committed, has_writes) {
+        match healthy.require_replicas(committed, has_writes) {
             Err(failure) if now >= self.missing_since + bounds.answer => Err(failure),
             Err(_) => Ok(false),
             Ok(()) => Ok(requests.awaited().all(|it| it.at >= end)

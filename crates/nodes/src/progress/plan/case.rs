@@ -1,4 +1,4 @@
-//! A case of progress: the last events before the core is healthy, and the clients from then on.
+//! A case of progress: the last faults and other events, and the clients after them.
 //!
 //! Events name nodes by their roles, so a case still fits its run when shrinking removes steps or nodes.
 
@@ -33,7 +33,7 @@ pub(crate) enum Event {
     Change,
     /// Time passes until there is a new leader.
     Election,
-    Hit(Target, Harm),
+    Hit(Target, NodeFault),
     /// From now on, except in the usual recovery.
     Latency(Latency),
 }
@@ -47,9 +47,9 @@ pub(crate) enum Target {
     Controller,
 }
 
-/// All but a restart take the node out of the core.
+/// After each but a restart, the node is no longer healthy.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Harm {
+pub(crate) enum NodeFault {
     Down,
     Restarts,
     Paused,
@@ -66,18 +66,18 @@ pub(crate) enum Workload {
     NoClients,
     /// No requests either, but the replicas must catch up.
     Idle,
-    LoneWrite,
-    LoneRead,
+    SequentialWrites,
+    SequentialReads,
     /// These send in every tick, also while their requests are open.
-    SteadyWrites,
-    SteadyReads,
-    Steady,
+    SustainedWrites,
+    SustainedReads,
+    Sustained,
     /// Several readers and writers, each with one request at a time.
     Busy,
 }
 
-impl Harm {
-    pub const fn fault(self) -> Fault {
+impl NodeFault {
+    pub const fn kind(self) -> Fault {
         match self {
             Self::Down | Self::Restarts => Fault::Crash,
             Self::Paused => Fault::Pause,
@@ -106,25 +106,25 @@ impl Workload {
     const NAMED: [(&'static str, Self); 8] = [
         ("no-clients", Self::NoClients),
         ("idle", Self::Idle),
-        ("lone-write", Self::LoneWrite),
-        ("lone-read", Self::LoneRead),
-        ("steady-writes", Self::SteadyWrites),
-        ("steady-reads", Self::SteadyReads),
-        ("steady", Self::Steady),
+        ("lone-write", Self::SequentialWrites),
+        ("lone-read", Self::SequentialReads),
+        ("steady-writes", Self::SustainedWrites),
+        ("steady-reads", Self::SustainedReads),
+        ("steady", Self::Sustained),
         ("busy", Self::Busy),
     ];
 
     /// Whether requests overlap.
     pub const fn is_load(self) -> bool {
-        matches!(self, Self::SteadyWrites | Self::SteadyReads | Self::Steady | Self::Busy)
+        matches!(self, Self::SustainedWrites | Self::SustainedReads | Self::Sustained | Self::Busy)
     }
 
     pub const fn only_reads(self) -> bool {
-        matches!(self, Self::LoneRead | Self::SteadyReads)
+        matches!(self, Self::SequentialReads | Self::SustainedReads)
     }
 
     pub const fn only_writes(self) -> bool {
-        matches!(self, Self::LoneWrite | Self::SteadyWrites)
+        matches!(self, Self::SequentialWrites | Self::SustainedWrites)
     }
 }
 
@@ -132,7 +132,7 @@ impl Event {
     /// All but those with a number.
     const NAMED: [(&'static str, Self); 26] = {
         use Event::Hit;
-        use Harm::{CutOff, Down, Paused, ReceivesOnly, Restarts, SendsOnly, Slow};
+        use NodeFault::{CutOff, Down, Paused, ReceivesOnly, Restarts, SendsOnly, Slow};
         use Target::{Controller, Follower, Leader, OtherFollower};
         [
             ("heal", Self::Heal),
@@ -185,7 +185,7 @@ impl Event {
         1 + match self {
             Self::Wait(ticks) => ticks.into(),
             Self::Writes(ticks) => 2 * u64::from(ticks),
-            Self::Hit(target, harm) => target as u64 + harm as u64,
+            Self::Hit(target, fault) => target as u64 + fault as u64,
             Self::Latency(latency) => latency.complexity(),
             _ => 0,
         }
@@ -199,8 +199,8 @@ impl Event {
             }
             Self::Latency(latency) => latency.simpler().map(Self::Latency).collect(),
             Self::Hit(Target::Controller, _) => Vec::new(),
-            Self::Hit(target, harm) => {
-                vec![Self::Hit(target, Harm::Down), Self::Hit(Target::Follower, harm)]
+            Self::Hit(target, fault) => {
+                vec![Self::Hit(target, NodeFault::Down), Self::Hit(Target::Follower, fault)]
             }
             _ => Vec::new(),
         }

@@ -2,7 +2,7 @@
 
 use crate::Fault;
 use crate::progress::effort::Effort;
-use crate::progress::plan::{Case, Event, Harm, Latency, Spread, Stress, Target, Workload};
+use crate::progress::plan::{Case, Event, Latency, NodeFault, Spread, Stress, Target, Workload};
 use crate::world::setup::Setup;
 use highwater_base::dice::Dice;
 
@@ -78,7 +78,7 @@ fn case(setup: &Setup, turn: u64, dice: &mut Dice) -> Case {
         outage(setup, &[writes], dice)
     } else if is_slow {
         let follower = dice.pick(&[Target::Follower, Target::OtherFollower]);
-        vec![Event::Recover, Event::Hit(follower, Harm::Slow)]
+        vec![Event::Recover, Event::Hit(follower, NodeFault::Slow)]
     } else {
         events(setup, dice)
     };
@@ -110,16 +110,37 @@ fn latency(setup: &Setup, turn: u64, dice: &mut Dice) -> Option<Latency> {
 fn outage(setup: &Setup, writes: &[Event], dice: &mut Dice) -> Vec<Event> {
     let is_down =
         !setup.faults.has(Fault::Cut) || setup.faults.has(Fault::Crash) && dice.chance(2, 3);
-    let fault = Event::Hit(Target::Follower, if is_down { Harm::Down } else { Harm::CutOff });
+    let fault =
+        Event::Hit(Target::Follower, if is_down { NodeFault::Down } else { NodeFault::CutOff });
     [&[Event::Recover, fault, Event::Change], writes, &[Event::Wait(4), Event::Heal]].concat()
 }
 
 fn workload(setup: &Setup, turn: u64) -> Workload {
-    use Workload::{Busy, LoneRead, LoneWrite, Steady, SteadyReads, SteadyWrites};
+    use Workload::{
+        Busy, SequentialReads, SequentialWrites, Sustained, SustainedReads, SustainedWrites,
+    };
     let all: &[_] = if setup.has_reads {
-        &[LoneWrite, Steady, LoneRead, SteadyWrites, LoneWrite, Busy, LoneRead, Steady, SteadyReads]
+        &[
+            SequentialWrites,
+            Sustained,
+            SequentialReads,
+            SustainedWrites,
+            SequentialWrites,
+            Busy,
+            SequentialReads,
+            Sustained,
+            SustainedReads,
+        ]
     } else {
-        &[LoneWrite, SteadyWrites, Busy, SteadyWrites, LoneWrite, SteadyWrites, LoneWrite]
+        &[
+            SequentialWrites,
+            SustainedWrites,
+            Busy,
+            SustainedWrites,
+            SequentialWrites,
+            SustainedWrites,
+            SequentialWrites,
+        ]
     };
     all[(turn % all.len() as u64) as usize]
 }
@@ -136,13 +157,13 @@ fn events(setup: &Setup, dice: &mut Dice) -> Vec<Event> {
     let ticks = dice.within(&(1..=40)) as u8;
     let pause =
         dice.pick(&[Change, Election, Wait(ticks), Wait(1 + ticks % 4), Writes(1 + ticks / 3)]);
-    let leader_down = Hit(Target::Leader, Harm::Down);
+    let leader_down = Hit(Target::Leader, NodeFault::Down);
     let (first, rest): (_, &[_]) = match dice.below(10) {
         0 | 1 => (None, &[]),
         2..5 => (Some(first), &[]),
         5 | 6 => (Some(first), &[pause, second]),
         // The node that was just elected dies.
-        7 => (Some(Hit(Target::Leader, Harm::Restarts)), &[Election, leader_down]),
+        7 => (Some(Hit(Target::Leader, NodeFault::Restarts)), &[Election, leader_down]),
         8 => (Some(Writes(1 + ticks / 3)), &[second]),
         // A node returns after the others have noticed its absence.
         _ => (Some(first), &[Change, Wait(ticks), Heal]),
@@ -152,7 +173,7 @@ fn events(setup: &Setup, dice: &mut Dice) -> Vec<Event> {
 }
 
 fn fault(setup: &Setup, dice: &mut Dice) -> Event {
-    use Harm::{CutOff, Down, Paused, ReceivesOnly, Restarts, SendsOnly};
+    use NodeFault::{CutOff, Down, Paused, ReceivesOnly, Restarts, SendsOnly};
     let follower = dice.pick(&[Target::Follower, Target::OtherFollower]);
     let controller = Event::Hit(Target::Controller, Restarts);
     match dice.below(8) {
@@ -160,7 +181,7 @@ fn fault(setup: &Setup, dice: &mut Dice) -> Event {
         1 | 2 if setup.survives_one_way_faults => {
             Event::Hit(follower, dice.pick(&[SendsOnly, SendsOnly, ReceivesOnly]))
         }
-        3 if setup.has_slow_followers() => Event::Hit(follower, Harm::Slow),
+        3 if setup.has_slow_followers() => Event::Hit(follower, NodeFault::Slow),
         _ => Event::Hit(
             dice.pick(&[Target::Leader, follower]),
             dice.pick(&[Down, Down, Restarts, Paused, CutOff]),

@@ -6,7 +6,7 @@ mod latency;
 mod needs;
 mod parameter;
 
-pub(crate) use case::{Case, Event, Harm, Target, Workload};
+pub(crate) use case::{Case, Event, NodeFault, Target, Workload};
 pub(crate) use latency::{Latency, Spread};
 
 /// The name of the parameter.
@@ -43,7 +43,7 @@ impl Stress {
     #[inline]
     pub fn case(self) -> Option<Case> {
         match self {
-            Self::AnyCase => Some(Case::new([], Workload::LoneWrite)),
+            Self::AnyCase => Some(Case::new([], Workload::SequentialWrites)),
             Self::Case(case) => Some(case),
             _ => None,
         }
@@ -69,11 +69,11 @@ impl Stress {
             Self::None => return None,
             Self::AnyCase | Self::Case(_) => match self.case()?.workload {
                 Workload::NoClients | Workload::Idle => "time passes, and clients stop sending",
-                Workload::LoneWrite => "time passes, and a client sends one write at a time",
-                Workload::LoneRead => "time passes, and a client sends one read at a time",
-                Workload::SteadyWrites => "time passes, and clients keep writing",
-                Workload::SteadyReads => "time passes, and clients keep reading",
-                Workload::Steady | Workload::Busy => {
+                Workload::SequentialWrites => "time passes, and a client sends one write at a time",
+                Workload::SequentialReads => "time passes, and a client sends one read at a time",
+                Workload::SustainedWrites => "time passes, and clients keep writing",
+                Workload::SustainedReads => "time passes, and clients keep reading",
+                Workload::Sustained | Workload::Busy => {
                     "time passes, and clients keep writing and reading"
                 }
             },

@@ -2,7 +2,7 @@
 
 use crate::Fault;
 use crate::api::call::Call;
-use crate::progress::plan::{Case, Event, Harm, Stress, Target, Workload};
+use crate::progress::plan::{Case, Event, NodeFault, Stress, Target, Workload};
 use crate::world::setup::Setup;
 
 #[derive(Clone, Copy)]
@@ -58,7 +58,7 @@ impl Stress {
     pub fn lacks_fault(self, setup: &Setup) -> Option<&'static str> {
         match self {
             Self::LeaderDies | Self::FollowerDies => {
-                Event::Hit(Target::Leader, Harm::Down).lacks_fault(setup)
+                Event::Hit(Target::Leader, NodeFault::Down).lacks_fault(setup)
             }
             _ => self.case()?.events().find_map(|it| it.lacks_fault(setup)),
         }
@@ -78,10 +78,10 @@ impl Event {
             Self::BelowMinimum if !setup.answers_below_minimum() => {
                 Some(Need::ControllerAnd(Call::ANSWERING_EVERY_REQUEST))
             }
-            Self::Hit(_, harm) if harm.is_one_way() && !setup.survives_one_way_faults => {
+            Self::Hit(_, fault) if fault.is_one_way() && !setup.survives_one_way_faults => {
                 Some(Need::Claim(Call::SURVIVING_ONE_WAY_FAULTS))
             }
-            Self::Hit(_, Harm::Slow) if !setup.survives_slow_followers => {
+            Self::Hit(_, NodeFault::Slow) if !setup.survives_slow_followers => {
                 Some(Need::Claim(Call::SURVIVING_SLOW_FOLLOWERS))
             }
             Self::Latency(latency) if latency.ticks > setup.latency.unwrap_or(1) => {
@@ -92,13 +92,13 @@ impl Event {
     }
 
     pub fn lacks_fault(self, setup: &Setup) -> Option<&'static str> {
-        let Self::Hit(target, harm) = self else { return None };
+        let Self::Hit(target, fault) = self else { return None };
         if target == Target::Controller
             && !(setup.controller.is_some() && setup.faults.has(Fault::Controller))
         {
             return Some("no controller may fail; add controller to --faults");
         }
-        match harm.fault() {
+        match fault.kind() {
             fault if setup.faults.has(fault) => None,
             Fault::Crash => Some("no node may die; add crash to --faults"),
             Fault::Pause => Some("no node may pause; add pause to --faults"),

@@ -3,7 +3,7 @@
 use super::effects::{Description, names};
 use super::journal::Journal;
 use super::selection::{Period, Repeated};
-use crate::progress::plan::Harm;
+use crate::progress::plan::NodeFault;
 use crate::world::World;
 use crate::world::setup::Setup;
 use crate::{Id, Step};
@@ -116,9 +116,9 @@ impl Narrator<'_, '_> {
             Looks::of([
                 (Look::Leads, role.leads),
                 (Look::Member, role.is_in_isr == Some(true)),
-                (Look::Down, fault == Some(Harm::Down)),
-                (Look::CutOff, fault == Some(Harm::CutOff)),
-                (Look::Slow, matches!(fault, Some(Harm::Paused | Harm::Slow))),
+                (Look::Down, fault == Some(NodeFault::Down)),
+                (Look::CutOff, fault == Some(NodeFault::CutOff)),
+                (Look::Slow, matches!(fault, Some(NodeFault::Paused | NodeFault::Slow))),
             ])
         });
         self.say(&events::STALL_LOOKS, json!(looks.collect::<Vec<_>>()).to_string());

@@ -1,10 +1,10 @@
 //! The data from which a page plots a stall. Its size does not depend on the length of the run.
 
 use super::journal::Journal;
-use super::requests::Fate;
+use super::requests::RequestOutcome;
 use super::timeline::{Lane, Role, Series};
 use crate::Request;
-use crate::progress::plan::Harm;
+use crate::progress::plan::NodeFault;
 use crate::progress::{RequestKind, Stall};
 use serde::Serialize;
 use std::collections::BTreeMap;
@@ -40,7 +40,8 @@ struct PlottedRequest {
     is_read: bool,
     tick: u64,
     wait: u64,
-    fate: Fate,
+    #[serde(rename = "fate")]
+    outcome: RequestOutcome,
     /// The number of requests that it stands for.
     count: usize,
     /// Whether the report names it. It then stands only for itself.
@@ -55,7 +56,7 @@ impl Plot {
         let plotted = |lane: &Lane| PlottedLane {
             roles: thinned_states(&points(&lane.roles, role_name), column_ticks),
             faults: thinned_states(
-                &points(&lane.faults, |it| it.map(Harm::in_words)),
+                &points(&lane.faults, |it| it.map(NodeFault::in_words)),
                 column_ticks,
             ),
             lag: thinned_numbers(
@@ -132,12 +133,12 @@ fn requests(
             is_read,
             tick,
             wait: attempt.ended.unwrap_or(journal.now()).tick - tick,
-            fate: attempt.fate,
+            outcome: attempt.outcome,
             count: 1,
             is_named: named == Some(request),
         };
         // Later marks are drawn over earlier ones.
-        let group = (plotted.is_named, plotted.fate, is_read, tick / column_ticks);
+        let group = (plotted.is_named, plotted.outcome, is_read, tick / column_ticks);
         if let Some(other) = longest.remove(&group) {
             let count = other.count + 1;
             plotted = std::cmp::max_by_key(plotted, other, |it| it.wait);

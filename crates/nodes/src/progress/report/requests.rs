@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "snake_case")]
-pub(super) enum Fate {
+pub(super) enum RequestOutcome {
     Served,
     Refused,
     /// A write that may take effect all the same.
@@ -24,38 +24,49 @@ pub(super) struct Attempt {
     /// `None` if it is older than the recovery.
     pub sent: Option<Moment>,
     pub ended: Option<Moment>,
-    pub fate: Fate,
+    pub outcome: RequestOutcome,
 }
 
 pub(super) struct Requests(pub BTreeMap<Request, Attempt>);
 
 impl Requests {
     pub fn new(world: &World) -> Self {
-        let earlier =
-            |node| Attempt { node, level: None, sent: None, ended: None, fate: Fate::Open };
+        let earlier = |node| Attempt {
+            node,
+            level: None,
+            sent: None,
+            ended: None,
+            outcome: RequestOutcome::Open,
+        };
         Self(world.shared.clients.taken().map(|(request, node)| (request, earlier(node))).collect())
     }
 
     /// Call it after each step.
     pub fn follow(&mut self, step: &Step, effects: &Effects, now: Moment) {
         if let Some(((request, level), node)) = step.request().zip(step.node()) {
-            let attempt = Attempt { node, level, sent: Some(now), ended: None, fate: Fate::Open };
+            let attempt = Attempt {
+                node,
+                level,
+                sent: Some(now),
+                ended: None,
+                outcome: RequestOutcome::Open,
+            };
             self.0.insert(request, attempt);
         }
         for (_, request, answer) in &effects.answers {
             let Some(attempt) = self.0.get_mut(request) else { continue };
             attempt.ended = Some(now);
-            attempt.fate = match answer {
-                Answer::Refused => Fate::Refused,
-                Answer::Failed => Fate::Failed,
-                _ => Fate::Served,
+            attempt.outcome = match answer {
+                Answer::Refused => RequestOutcome::Refused,
+                Answer::Failed => RequestOutcome::Failed,
+                _ => RequestOutcome::Served,
             };
         }
         if step.is_crash() || effects.has_stopped {
             for attempt in self.0.values_mut() {
-                if attempt.fate == Fate::Open && Some(attempt.node) == step.node() {
+                if attempt.outcome == RequestOutcome::Open && Some(attempt.node) == step.node() {
                     attempt.ended = Some(now);
-                    attempt.fate = Fate::Lost;
+                    attempt.outcome = RequestOutcome::Lost;
                 }
             }
         }

@@ -1,10 +1,10 @@
 //! What has happened in a failed recovery, in a few sentences.
 
 use super::journal::Journal;
-use super::requests::Fate;
+use super::requests::RequestOutcome;
 use super::timeline::Role;
 use crate::api::log_view::value_in;
-use crate::progress::plan::Harm;
+use crate::progress::plan::NodeFault;
 use crate::{Id, Request};
 use highwater_base::sort;
 use highwater_base::text::counted;
@@ -26,17 +26,17 @@ pub(super) fn of(journal: &Journal<'_>) -> String {
 fn faults(journal: &Journal<'_>) -> String {
     let mut all = Vec::new();
     for (node, lane) in journal.simulator.ids().zip(&journal.timeline.lanes) {
-        for (index, &(since, harm)) in lane.faults.0.iter().enumerate() {
-            let Some(harm) = harm else { continue };
+        for (index, &(since, fault)) in lane.faults.0.iter().enumerate() {
+            let Some(fault) = fault else { continue };
             let from = since.tick;
             let until = lane.faults.0.get(index + 1).map(|(next, _)| next.tick);
             let words = match until {
-                None => format!("{node} {} from tick {from} on", harm.in_words()),
+                None => format!("{node} {} from tick {from} on", fault.in_words()),
                 Some(to) if to > from => {
-                    format!("{node} {} from tick {from} to {to}", harm.in_words())
+                    format!("{node} {} from tick {from} to {to}", fault.in_words())
                 }
-                Some(_) if harm == Harm::Down => format!("{node} restarts in tick {from}"),
-                Some(_) => format!("{node} {} for a moment in tick {from}", harm.in_words()),
+                Some(_) if fault == NodeFault::Down => format!("{node} restarts in tick {from}"),
+                Some(_) => format!("{node} {} for a moment in tick {from}", fault.in_words()),
             };
             all.push((until.unwrap_or(u64::MAX), words));
         }
@@ -76,18 +76,18 @@ fn roles(journal: &Journal<'_>) -> Option<String> {
 }
 
 fn requests(journal: &Journal<'_>, are_reads: bool) -> Option<String> {
-    let fates = [
-        (Fate::Served, "served"),
-        (Fate::Refused, "refused"),
-        (Fate::Failed, "failed"),
-        (Fate::Lost, "lost in a crash"),
-        (Fate::Open, "unanswered"),
+    let outcomes = [
+        (RequestOutcome::Served, "served"),
+        (RequestOutcome::Refused, "refused"),
+        (RequestOutcome::Failed, "failed"),
+        (RequestOutcome::Lost, "lost in a crash"),
+        (RequestOutcome::Open, "unanswered"),
     ];
     let all =
         journal.requests.0.iter().filter(|(request, _)| request.value().is_none() == are_reads);
     let mut parts = Vec::new();
-    for (fate, words) in fates {
-        let count = all.clone().filter(|(_, attempt)| attempt.fate == fate).count();
+    for (outcome, words) in outcomes {
+        let count = all.clone().filter(|(_, attempt)| attempt.outcome == outcome).count();
         if count > 0 {
             parts.push(format!("{count} {words}"));
         }
@@ -103,7 +103,8 @@ fn committed_without_answer(journal: &Journal<'_>) -> Option<String> {
     let best = logs.max_by_key(|log| log.committed)?;
     let entries = best.entries.iter().take(best.committed.entries()).skip(best.compacted());
     let writes: BTreeSet<_> = entries.filter_map(|&it| value_in(it)).map(Request::Write).collect();
-    let is_open = |write| requests.0.get(write).is_some_and(|it| it.fate == Fate::Open);
+    let is_open =
+        |write| requests.0.get(write).is_some_and(|it| it.outcome == RequestOutcome::Open);
     let count = writes.iter().filter(|&write| is_open(write)).count();
     // A snapshot may hide more.
     let least = if best.compacted() > 0 { "At least " } else { "" };

@@ -1,7 +1,7 @@
 //! The roles, faults and lags of the nodes over the ticks of a recovery.
 
 use crate::progress::Outage;
-use crate::progress::plan::Harm;
+use crate::progress::plan::NodeFault;
 use crate::world::{Simulator, World};
 use crate::{Id, LogView};
 use highwater_engine::collections::Set;
@@ -62,7 +62,7 @@ impl Role {
 #[derive(Clone, Default)]
 pub(super) struct Lane {
     pub roles: Series<Role>,
-    pub faults: Series<Option<Harm>>,
+    pub faults: Series<Option<NodeFault>>,
     /// The leader's entries that the node lacks; `None` while it shows no log.
     pub lag: Series<Option<usize>>,
     /// The entries by which its HW trails the leader's.
@@ -118,16 +118,16 @@ impl Timeline {
     }
 }
 
-fn fault_of(world: &World, outage: Outage, node: Id) -> Option<Harm> {
+fn fault_of(world: &World, outage: Outage, node: Id) -> Option<NodeFault> {
     if world.shared.down.contains(&node) {
-        return Some(Harm::Down);
+        return Some(NodeFault::Down);
     }
     if world.shared.paused.contains(&node) {
-        return Some(Harm::Paused);
+        return Some(NodeFault::Paused);
     }
     // A cut link does not show which of its ends is faulty.
-    let (_, harm) = outage.each().find(|&(faulty, _)| faulty == node)?;
-    (!matches!(harm, Harm::Down | Harm::Paused)).then_some(harm)
+    let (_, fault) = outage.each().find(|&(faulty, _)| faulty == node)?;
+    (!matches!(fault, NodeFault::Down | NodeFault::Paused)).then_some(fault)
 }
 
 /// A log that has diverged lacks all entries from there on, however long it is.

@@ -12,7 +12,7 @@ use super::judge::quorum::draw_victim;
 use super::judge::stall::Wait;
 use super::{Halt, Reason, Stall, Verdict};
 use crate::progress::judge::convergence::{given_up, roles};
-use crate::progress::plan::{Harm, Stress, Target};
+use crate::progress::plan::{NodeFault, Stress, Target};
 
 /// Number of times that a cluster may change by itself, as a late effect of its faults.
 const UNRESTS_MAX: u32 = 8;
@@ -69,10 +69,10 @@ fn fail_over(
     recovery: &mut Recovery,
     target: Target,
 ) -> Result<Verdict, Halt> {
-    let Some(dead) = draw_victim(driver, target, Harm::Down) else {
+    let Some(dead) = draw_victim(driver, target, NodeFault::Down) else {
         return Ok(Verdict::NotJudged(Reason::TooFewLeft));
     };
-    driver.harm(dead, Harm::Down)?;
+    driver.inject(dead, NodeFault::Down)?;
     recovery.serve(driver)?;
     if driver.state.service.is_complete() {
         driver.heal()?;

@@ -115,7 +115,7 @@ impl Recovery {
         if !has_readers || !simulator.checks(Part::HwWithoutWrites) {
             return None;
         }
-        replicas.unaware().map(|(nodes, best)| Stall::Unaware(nodes, best))
+        replicas.without_hw().map(|(nodes, best)| Stall::HwNotLearned(nodes, best))
     }
 
     /// Lets clients try until they are served and, if all nodes are up, all have caught up.

@@ -1,4 +1,4 @@
-//! The time after the last fault: it lets ticks pass, and shows the core to the judge.
+//! The time after the last fault: it lets ticks pass, and shows the healthy nodes to the judge.
 
 use super::{circumstances, forecast};
 use crate::api::log_view::final_members;
@@ -6,14 +6,16 @@ use crate::progress::driver::{Driver, RequestKind, Snapshot};
 use crate::progress::effort::Effort;
 use crate::progress::judge::convergence::{Replicas, Role, given_up};
 use crate::progress::judge::quorum::Quorum;
-use crate::progress::judge::{self, Bounds, Circumstances, Core, Failure, Observation, Settling};
+use crate::progress::judge::{
+    self, Bounds, Circumstances, Failure, HealthyNodes, Observation, Settling,
+};
 use crate::progress::{Halt, Reason, Verdict};
 use crate::world::Simulator;
 use crate::world::setup::Part;
 use crate::{Assignment, Id};
 use highwater_engine::collections::Set;
 
-/// A node that has stopped itself is started again after this number of [rounds](Trial::pace).
+/// A node that has stopped itself is started again after this number of [rounds](LivenessTest::interval).
 const RESTART_ROUNDS: u64 = 8;
 
 /// With long timers, the number of rounds in the time for an answer. Short ones have as many ticks.
@@ -25,7 +27,7 @@ const BACKLOG_MAX: usize = 1024;
 /// How clients end. `Ok` has the reason why they have shown less than the claim, if there is one.
 pub(super) type Played = Result<Option<Reason>, End>;
 
-/// Why a trial ends early.
+/// Why a liveness test ends early.
 pub(super) enum End {
     Halted(Halt),
     Failed(Failure),
@@ -44,15 +46,15 @@ impl From<Failure> for End {
     }
 }
 
-pub(super) struct Trial<'t, 'r> {
+pub(super) struct LivenessTest<'t, 'r> {
     pub driver: &'t mut Driver<'r>,
-    pub core: Core,
+    pub healthy: HealthyNodes,
     pub history: History<'t>,
     /// The gravest reason so far why it shows less than the claim. Only a violation overrides it.
-    gap: Option<Reason>,
+    inconclusive: Option<Reason>,
 }
 
-/// What a trial remembers of earlier ticks.
+/// What a liveness test remembers of earlier ticks.
 #[derive(Clone)]
 pub(super) struct History<'t> {
     pub settling: Settling,
@@ -66,29 +68,34 @@ pub(super) struct History<'t> {
     next_restart: u64,
 }
 
-/// A copy of a trial.
+/// A copy of a liveness test.
 pub(super) struct Fork<'t> {
     simulator: Simulator<'t>,
     snapshot: Snapshot,
-    core: Core,
+    healthy: HealthyNodes,
     history: History<'t>,
 }
 
 impl Fork<'_> {
     /// As [`Snapshot::play`].
-    pub fn play<T>(self, play: impl FnOnce(&mut Trial<'_, '_>) -> Result<T, End>) -> Option<T> {
-        let Self { simulator, snapshot, core, history } = self;
-        snapshot.play(simulator, |driver| play(&mut Trial { driver, core, history, gap: None }))
+    pub fn play<T>(
+        self,
+        play: impl FnOnce(&mut LivenessTest<'_, '_>) -> Result<T, End>,
+    ) -> Option<T> {
+        let Self { simulator, snapshot, healthy, history } = self;
+        snapshot.play(simulator, |driver| {
+            play(&mut LivenessTest { driver, healthy, history, inconclusive: None })
+        })
     }
 }
 
-impl<'t, 'r> Trial<'t, 'r> {
+impl<'t, 'r> LivenessTest<'t, 'r> {
     pub fn new(driver: &'t mut Driver<'r>, whole: Option<&'t Snapshot>) -> Self {
         let simulator = driver.simulator;
         let now = driver.now();
         let replicas = Replicas::of(simulator, driver.world());
         let entries = replicas.longest().unwrap_or(driver.world().shared.clients.writes.into());
-        let core = Core {
+        let healthy = HealthyNodes {
             now,
             bounds: Bounds::new(None, 0, 0),
             replicas,
@@ -104,36 +111,36 @@ impl<'t, 'r> Trial<'t, 'r> {
             given_up: Set::new(),
             next_restart: now.next_multiple_of(RESTART_ROUNDS),
         };
-        let mut trial = Self { driver, core, history, gap: None };
-        trial.observe();
-        trial
+        let mut test = Self { driver, healthy, history, inconclusive: None };
+        test.observe();
+        test
     }
 
-    /// Ends all faults. That is a further moment, from which all nodes are the core, and have time to settle.
+    /// Ends all faults. That is a further moment, from which all nodes are healthy, and have time to settle.
     pub fn heal(&mut self) -> Result<(), Halt> {
         self.driver.heal()?;
-        let Trial { core, history, .. } = Trial::new(self.driver, None);
+        let LivenessTest { healthy, history, .. } = LivenessTest::new(self.driver, None);
         let History { settling, roles, changed_at, given_up, next_restart, .. } = history;
-        self.core = core;
+        self.healthy = healthy;
         self.history = History { settling, whole: None, roles, changed_at, given_up, next_restart };
         Ok(())
     }
 
-    /// Gives the core its time to settle once more, after a change of the clients.
+    /// Gives the healthy nodes their time to settle once more, after a change of the clients.
     pub fn settle_anew(&mut self) {
-        let entries = self.core.replicas.longest().unwrap_or(self.history.settling.entries);
-        self.history.settling = Settling::new(self.core.now, entries);
+        let entries = self.healthy.replicas.longest().unwrap_or(self.history.settling.entries);
+        self.history.settling = Settling::new(self.healthy.now, entries);
     }
 
-    pub fn leave_open(&mut self, reason: Option<Reason>) {
-        self.gap = self.gap.max(reason);
+    pub fn note_inconclusive(&mut self, reason: Option<Reason>) {
+        self.inconclusive = self.inconclusive.max(reason);
     }
 
     pub fn fork(&mut self) -> Fork<'t> {
         Fork {
             simulator: self.driver.simulator,
             snapshot: self.driver.snapshot(),
-            core: self.core.clone(),
+            healthy: self.healthy.clone(),
             history: self.history.clone(),
         }
     }
@@ -143,23 +150,24 @@ impl<'t, 'r> Trial<'t, 'r> {
         &mut self,
         clients: impl FnOnce(&mut Self) -> Played,
     ) -> Result<Verdict<Failure>, Halt> {
-        let played = clients(self).and_then(|gap| self.await_earlier_requests().map(|()| gap));
+        let played = clients(self)
+            .and_then(|inconclusive| self.await_earlier_requests().map(|()| inconclusive));
         let observation = match played {
             Ok(None) => Observation::Served,
             Ok(Some(reason)) | Err(End::Unjudged(reason)) => Observation::Incomplete(reason),
             Err(End::Failed(failure)) => Observation::Failed(failure, self.circumstances()),
             Err(End::Halted(halt)) => return Err(halt),
         };
-        Ok(judge::verdict(&observation).despite(self.gap))
+        Ok(judge::verdict(&observation).despite(self.inconclusive))
     }
 
     fn circumstances(&mut self) -> Circumstances {
         circumstances::observe(self.driver, self.history.whole, self.history.given_up)
     }
 
-    /// The reason for which the core may refuse all requests, if there is one.
-    pub fn find_excuse(&mut self) -> Option<Reason> {
-        judge::excuse(Failure::Refused(RequestKind::WRITE), self.circumstances())
+    /// The reason for which the healthy nodes may refuse all requests, if there is one.
+    pub fn find_exemption(&mut self) -> Option<Reason> {
+        judge::exemption(Failure::Refused(RequestKind::WRITE), self.circumstances())
     }
 
     pub fn effort(&self) -> &'static Effort {
@@ -168,12 +176,12 @@ impl<'t, 'r> Trial<'t, 'r> {
 
     /// Whether clients that send in every tick would cost too much.
     pub fn has_long_timers(&self) -> bool {
-        self.core.bounds.window > self.effort().dense_window
+        self.healthy.bounds.window > self.effort().dense_window
     }
 
     /// The number of ticks in a *round*, which is the unit of the clients' pauses.
-    pub fn pace(&self) -> u64 {
-        let Bounds { answer, timeout, .. } = self.core.bounds;
+    pub fn interval(&self) -> u64 {
+        let Bounds { answer, timeout, .. } = self.healthy.bounds;
         if self.has_long_timers() {
             (answer.min(4 * timeout) / ROUNDS_PER_ANSWER).max(1)
         } else {
@@ -182,38 +190,38 @@ impl<'t, 'r> Trial<'t, 'r> {
     }
 
     pub fn is_settled(&self) -> bool {
-        self.history.settling.is_over(&self.core)
+        self.history.settling.is_over(&self.healthy)
     }
 
     /// Passes a tick, or up to a round of idle time.
     pub fn tick(&mut self) -> Result<(), End> {
-        self.advance(self.pace())
+        self.advance(self.interval())
     }
 
     /// As [`Driver::advance`].
     pub fn advance(&mut self, most: u64) -> Result<(), End> {
-        let before = self.core.now;
+        let before = self.healthy.now;
         if before >= self.history.next_restart {
-            self.history.next_restart = before + RESTART_ROUNDS * self.pace();
+            self.history.next_restart = before + RESTART_ROUNDS * self.interval();
             self.driver.supervise()?;
         }
         let served_at = self.driver.state.requests.served_at;
-        let is_serving = served_at.is_some_and(|it| before < it + self.core.bounds.timeout);
-        let is_electing = self.core.replicas.leader().is_none() && !is_serving;
+        let is_serving = served_at.is_some_and(|it| before < it + self.healthy.bounds.timeout);
+        let is_electing = self.healthy.replicas.leader().is_none() && !is_serving;
         self.driver.advance(most, is_electing)?;
         if let Some(reason) = self.find_obstacle() {
             return Err(End::Unjudged(reason));
         }
         self.observe();
-        self.history.settling.pass(self.core.now - before, &self.core);
-        if self.history.settling.needs_forecast(&self.core) {
+        self.history.settling.pass(self.healthy.now - before, &self.healthy);
+        if self.history.settling.needs_forecast(&self.healthy) {
             let forecast = forecast::ticks_until_repair_shows(self);
             self.history.settling.grant(forecast);
         }
         Ok(())
     }
 
-    /// The reason why the trial cannot go on, if there is one.
+    /// The reason why the test cannot go on, if there is one.
     fn find_obstacle(&mut self) -> Option<Reason> {
         let in_flight = self.driver.world().shared.wire.len();
         if in_flight > BACKLOG_MAX && in_flight > self.driver.deliverable() + BACKLOG_MAX {
@@ -223,7 +231,7 @@ impl<'t, 'r> Trial<'t, 'r> {
         if !outage.has_slow_node() {
             return None;
         }
-        // It may hand the lead to the core at any time, also after the time to settle.
+        // It may hand the lead to a healthy node at any time, also after the time to settle.
         if self.driver.shown_leader().is_some_and(|it| outage.slow().contains(&it)) {
             return Some(Reason::SlowLeader);
         }
@@ -231,14 +239,14 @@ impl<'t, 'r> Trial<'t, 'r> {
     }
 
     fn observe(&mut self) {
-        let Self { driver, core, history, .. } = self;
+        let Self { driver, healthy, history, .. } = self;
         let simulator = driver.simulator;
-        let timeout = driver.longest_timeout().max(core.bounds.timeout);
+        let timeout = driver.longest_timeout().max(healthy.bounds.timeout);
         let entries = history.settling.entries as u64;
-        core.now = driver.now();
-        core.bounds = Bounds::new(simulator.response_bounds, timeout, entries);
+        healthy.now = driver.now();
+        healthy.bounds = Bounds::new(simulator.response_bounds, timeout, entries);
         if driver.state.outage.has_slow_node() && simulator.response_bounds.is_none() {
-            core.bounds = core.bounds.beside_slow_follower();
+            healthy.bounds = healthy.bounds.beside_slow_follower();
         }
 
         let world = &*driver.executor.world();
@@ -250,39 +258,39 @@ impl<'t, 'r> Trial<'t, 'r> {
         let leads = |node| logs.iter().any(|(it, log)| *it == node && log.leads);
         let serves =
             |&it: &Id| !out.contains(&it) && world.runs(it) && (members.has(it) || leads(it));
-        core.serving = Id::all(simulator.nodes).filter(serves).collect();
-        core.replicas = Replicas::among(simulator, logs.into_iter()).without(out);
+        healthy.serving = Id::all(simulator.nodes).filter(serves).collect();
+        healthy.replicas = Replicas::among(simulator, logs.into_iter()).without(out);
 
-        if let Some((_, leader)) = core.replicas.leader() {
+        if let Some((_, leader)) = healthy.replicas.leader() {
             driver.state.quorum = Some(Quorum::of(leader));
         }
-        let roles = (core.replicas.roles(), world.assignment(simulator));
+        let roles = (healthy.replicas.roles(), world.assignment(simulator));
         if roles != history.roles {
             history.roles = roles;
-            history.changed_at = core.now;
+            history.changed_at = healthy.now;
         }
         for sent in &mut driver.state.requests.open {
-            if !core.serving.contains(&sent.node) {
+            if !healthy.serving.contains(&sent.node) {
                 sent.client = None;
             }
         }
     }
 
-    /// Waits without new requests until `require` holds: at most until it has had the time of an answer in a settled core.
+    /// Waits without new requests until `require` holds: at most for the time of an answer, once the nodes have settled.
     /// That time begins anew whenever `rest` is less than ever before.
     pub fn await_that(
         &mut self,
         require: impl Fn(&mut Self) -> Result<(), Failure>,
         rest: impl Fn(&mut Self) -> usize,
     ) -> Result<(), End> {
-        let mut since = self.core.now;
+        let mut since = self.healthy.now;
         let mut least = usize::MAX;
         while let Err(failure) = require(self) {
             let rest = rest(self);
             if !self.is_settled() || rest < least {
-                since = self.core.now;
+                since = self.healthy.now;
                 least = rest;
-            } else if self.core.now >= since + self.core.bounds.answer {
+            } else if self.healthy.now >= since + self.healthy.bounds.answer {
                 return Err(failure.into());
             }
             self.tick()?;
@@ -294,11 +302,11 @@ impl<'t, 'r> Trial<'t, 'r> {
         if !self.driver.simulator.answers_every_request {
             return Ok(());
         }
-        let require = |trial: &mut Self| {
-            let mut taken = trial.driver.world().shared.clients.taken();
-            let open = taken.find(|(_, node)| trial.core.serving.contains(node));
+        let require = |test: &mut Self| {
+            let mut taken = test.driver.world().shared.clients.taken();
+            let open = taken.find(|(_, node)| test.healthy.serving.contains(node));
             open.map_or(Ok(()), |(request, node)| Err(Failure::Forgotten(request, node)))
         };
-        self.await_that(require, |trial| trial.driver.world().shared.clients.taken().count())
+        self.await_that(require, |test| test.driver.world().shared.clients.taken().count())
     }
 }

@@ -1,4 +1,4 @@
-//! What must hold in a core at one moment.
+//! What must hold among the healthy nodes at one moment.
 
 use super::{Bounds, Failure};
 use crate::Id;
@@ -8,7 +8,7 @@ use highwater_engine::collections::Set;
 
 /// The healthy nodes, as of the last tick.
 #[derive(Clone)]
-pub(in crate::progress) struct Core {
+pub(in crate::progress) struct HealthyNodes {
     pub now: u64,
     pub bounds: Bounds,
     pub replicas: Replicas,
@@ -29,7 +29,7 @@ pub(in crate::progress) struct Attempts {
     pub served: Option<u64>,
 }
 
-impl Core {
+impl HealthyNodes {
     /// Requires that no client has waited for `bound` ticks.
     pub fn require_answers(&self, requests: &Requests, bound: u64) -> Result<(), Failure> {
         let overdue = requests.awaited().find(|it| self.now >= it.waits_since + bound);
@@ -61,7 +61,7 @@ impl Core {
         }
         match self.replicas.below_hw(committed) {
             Some(node) if has_writes || self.must_learn_hw_without_writes => {
-                Err(Failure::Unaware(node))
+                Err(Failure::HwNotLearned(node))
             }
             _ => Ok(()),
         }
