@@ -103,3 +103,40 @@ fn assert_results_are_kept(path: &str, count: usize) {
     let night = folder.command("nightly --out out --for 1ms --seed 0 --shard 2/2").assert().text();
     assert!(night.contains(&format!(" replayed {} scenarios\n", findings.len())), "{night}");
 }
+
+/// These runs of revision 3 of `isr:distributed` end with a latency or a slow follower.
+#[test]
+fn stalls_with_delayed_messages_keep_their_results() {
+    assert_results_are_kept("tests/released/unshrunk/58de6b70", 9);
+    assert_results_are_kept("tests/released/shrunk/58de6b70", 4);
+}
+
+/// A scenario does not expect a kind of violation, so the name of each file ends with it.
+#[test]
+fn stalls_with_delayed_messages_keep_their_kinds() {
+    let folder = Folder::new();
+    for file in files(project("tests/released/shrunk/58de6b70")) {
+        let replay = folder.command("replay --json").arg(&file).assert().code(0).json();
+        let kind = replay["violations"][0]["kind"].as_str().unwrap();
+        let name = file.file_stem().unwrap().to_str().unwrap();
+        assert!(name.ends_with(kind), "{name}: {kind}");
+    }
+}
+
+/// The scenario beside the input is its conversion by the release. An input does not store a revision.
+#[test]
+fn a_fuzz_input_keeps_its_parameters_and_result() {
+    let input = project("tests/released/inputs/58de6b70");
+    let folder = Folder::new();
+    let convert = "corpus to-scenario --model isr:distributed --without judge-by-targets --out .";
+    folder.command(convert).arg(&input).assert().code(0);
+
+    let parse = |text: String| serde_json::from_str::<serde_json::Value>(&text).unwrap();
+    let present = parse(folder.read("58de6b70.json"));
+    let released = parse(std::fs::read_to_string(input.with_extension("json")).unwrap());
+    assert_eq!(present["expect"], released["expect"]);
+    assert_eq!(present["operations"], released["operations"]);
+    for name in ["nodes", "min_insync", "retention", "leases", "stress"] {
+        assert_eq!(present["parameters"][name], released["parameters"][name], "{name}");
+    }
+}
