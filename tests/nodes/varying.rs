@@ -142,6 +142,12 @@ fn a_value_out_of_range_is_refused() {
 }
 
 #[test]
+#[should_panic(expected = "give at most 1,000,000 values")]
+fn endless_values_are_refused() {
+    let _ = plain().varying("batch", std::iter::repeat(2));
+}
+
+#[test]
 #[should_panic(expected = "a rule cannot vary")]
 fn a_rule_is_refused() {
     let _ = plain().varying("careful", [false]);

@@ -8,13 +8,13 @@ use highwater_engine::machine::Declared;
 use highwater_engine::model::{KNOWN_BUGS, Parameter, Rule, Scope};
 use highwater_engine::symmetry::digest;
 use serde_json::Value as Json;
+use std::sync::OnceLock;
 
 #[derive(Clone, Debug)]
 pub(crate) struct Config {
     /// An object with the value of each rule and option.
     values: Json,
-    /// `values`, serialized for the program.
-    pub json: Opaque,
+    json: OnceLock<Opaque>,
 }
 
 impl Config {
@@ -23,7 +23,12 @@ impl Config {
         let rules = hello.rules.iter().map(|it| (it.name.0, Json::from(!it.off)));
         let values: Json =
             rules.chain(hello.options.iter().map(|it| (it.name.0, it.default.clone()))).collect();
-        Self { json: Opaque::new(&values.to_string()), values }
+        Self { json: OnceLock::new(), values }
+    }
+
+    /// The values, serialized for the program.
+    pub fn json(&self) -> &Opaque {
+        self.json.get_or_init(|| Opaque::new(&self.values.to_string()))
     }
 
     pub fn get(&self, name: &str) -> &Json {
@@ -32,7 +37,7 @@ impl Config {
 
     fn set(&mut self, name: &str, value: Json) {
         self.values[name] = value;
-        self.json = Opaque::new(&self.values.to_string());
+        self.json = OnceLock::new();
     }
 }
 
@@ -120,7 +125,7 @@ fn parameter(option: &'static Setting) -> Parameter<Config> {
             value.clone()
         };
         // Those of the hello are checked already.
-        if value != option.default && !option.values.contains(&value) {
+        if !option.declares(&value) {
             check(option, &value)?;
         }
         it.set(name, value);

@@ -3,7 +3,8 @@
 use crate::json::{Name, Text};
 use serde::Deserialize;
 use serde_json::Value as Json;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, HashSet};
+use std::sync::OnceLock;
 
 pub(crate) const PROTOCOL: &str = "highwater-node/1";
 
@@ -135,6 +136,17 @@ pub(crate) struct Setting {
     /// The values that must work beside the default, which a search draws.
     #[serde(default)]
     pub values: Vec<Json>,
+    /// The same, for lookups.
+    #[serde(skip)]
+    known: OnceLock<HashSet<Json>>,
+}
+
+impl Setting {
+    /// Whether this is its default, or one of its values.
+    pub fn declares(&self, value: &Json) -> bool {
+        let known = self.known.get_or_init(|| self.values.iter().cloned().collect());
+        *value == self.default || known.contains(value)
+    }
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Deserialize)]

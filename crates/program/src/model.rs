@@ -108,6 +108,14 @@ fn check(hello: &Hello) -> Result<(), String> {
     let is_option = |name| hello.options.iter().any(|it| it.name == name);
     let reported = Hosted::reported_faults();
     let demands = [
+        (
+            hello.options.iter().filter(|it| !it.values.is_empty()).count() <= 2000,
+            "options: give `values` to at most 2,000",
+        ),
+        (
+            hello.options.iter().all(|it| it.values.len() <= 1_000_000),
+            "options: give each at most 1,000,000 `values`",
+        ),
         (hello.invariants.len() <= 32, "invariants: give at most 32"),
         (
             hello.situations.len() <= 64 && hello.situations.iter().all(|it| !it.0.contains('.')),

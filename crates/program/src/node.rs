@@ -162,7 +162,7 @@ impl Remote {
 
     fn step(&mut self, input: Input, io: &mut Io<'_, Self>) {
         let (id, is_start) = (io.id(), matches!(input, Input::Start(_)));
-        let (Program { hello, form, .. }, config) = (program(), &io.config().json);
+        let (Program { hello, form, .. }, config) = (program(), io.config().json());
         let has_instance = form.has_instance();
         // The configuration can change in mid-run: that is how a report finds the step to blame.
         let is_new = self

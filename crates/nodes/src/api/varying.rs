@@ -6,6 +6,7 @@ use highwater_base::text::expected;
 use highwater_engine::machine::Declared;
 use highwater_engine::model::{Checked, Fixed, Parameter, Scope};
 use serde_json::Value;
+use std::collections::{BTreeMap, HashSet};
 use std::sync::Arc;
 
 /// One in this number of runs keeps all options at their defaults.
@@ -14,8 +15,14 @@ const DEFAULTS_ONE_IN: u32 = 4;
 /// Number of refused combinations after which a run keeps the defaults.
 const TRIES: u32 = 16;
 
+/// Limits far above real use, so that a mistake such as an endless range ends at once.
+const OPTIONS_MAX: usize = 2000;
+const VALUES_MAX: usize = 1_000_000;
+
 /// The name of each varied option, with its values.
-pub(crate) type Values = Vec<(&'static str, Vec<Value>)>;
+pub(crate) type Values = Vec<(&'static str, List)>;
+
+type List = Arc<[Value]>;
 
 impl<N: Node> Nodes<N> {
     /// Declares the values of an option that must work beside its default, as in `.varying("batch", [2, 8])`.
@@ -25,7 +32,8 @@ impl<N: Node> Nodes<N> {
     /// values, and shrinks towards the defaults.
     ///
     /// # Panics
-    /// If the configuration has no such option, or the option cannot have one of the values.
+    /// If the configuration has no such option, or the option cannot have one of the values. Also beyond 2,000 varied
+    /// options, or 1,000,000 values of one.
     #[must_use]
     #[track_caller]
     pub fn varying<T: Into<Value>>(
@@ -34,39 +42,46 @@ impl<N: Node> Nodes<N> {
         values: impl IntoIterator<Item = T>,
     ) -> Self {
         let options = options::<N>();
-        let Some(parameter) = options.iter().find(|it| it.option() == option.replace('_', "-"))
-        else {
+        let wanted = option.replace('_', "-");
+        let Some(parameter) = options.iter().find(|it| it.option() == wanted) else {
             let known = expected(option, options.iter().map(Parameter::name));
             panic!("`varying`: {option:?} is no option, and a rule cannot vary; {known}");
         };
         let mut all = vec![parameter.get(&self.declared_config)];
-        for value in values.into_iter().map(Into::into) {
-            if let Err(why) = parameter.set(&mut self.config().clone(), &value) {
+        let mut known: HashSet<_> = all.iter().cloned().collect();
+        let mut scratch = self.config().clone();
+        for (number, value) in values.into_iter().map(Into::into).enumerate() {
+            assert!(number < VALUES_MAX, "`varying`: {option}: give at most 1,000,000 values");
+            if let Err(why) = parameter.set(&mut scratch, &value) {
                 panic!("`varying`: {option}: {why}");
             }
-            if !all.contains(&value) {
+            if known.insert(value.clone()) {
                 all.push(value);
             }
         }
         let declared = Arc::make_mut(&mut self.values);
         declared.retain(|(name, _)| *name != parameter.name());
-        declared.push((parameter.name(), all));
+        declared.push((parameter.name(), all.into()));
+        assert!(declared.len() <= OPTIONS_MAX, "`varying`: vary at most 2,000 options");
         self
     }
 
-    /// For each varied option that is not at its default, the model with that default.
+    /// The varied options that are not at their defaults.
+    pub(crate) fn changed_options(&self) -> Vec<Parameter<N::Config>> {
+        let varied = Varied::of(self, &Fixed::NONE).options.into_iter().map(|(option, _)| option);
+        varied.filter(|it| it.get(&self.config) != it.get(&self.declared_config)).collect()
+    }
+
+    /// For each of those, the model with that default.
     pub(crate) fn nearer_to_defaults(&self) -> Vec<Self> {
-        let mut models = Vec::new();
-        for (option, _) in Varied::of(self, &Fixed::NONE).options {
-            let default = option.get(&self.declared_config);
+        let with_default = |option: Parameter<N::Config>| {
             let mut model = self.clone();
-            if option.get(&self.config) != default
-                && option.set(Arc::make_mut(&mut model.config), &default).is_ok()
-            {
-                models.push(model);
-            }
-        }
-        models
+            option
+                .set(Arc::make_mut(&mut model.config), &option.get(&self.declared_config))
+                .ok()?;
+            Some(model)
+        };
+        self.changed_options().into_iter().filter_map(with_default).collect()
     }
 }
 
@@ -79,17 +94,17 @@ pub(crate) fn options<N: Node>() -> Vec<Parameter<N::Config>> {
 
 /// The options that one search draws.
 pub(crate) struct Varied<N: Node> {
-    options: Vec<(Parameter<N::Config>, Vec<Value>)>,
+    options: Vec<(Parameter<N::Config>, List)>,
     has_given_faults: bool,
 }
 
 impl<N: Node> Varied<N> {
     pub fn of(model: &Nodes<N>, fixed: &Fixed) -> Self {
+        let mut by_name: BTreeMap<_, _> =
+            options::<N>().into_iter().map(|it| (it.name(), it)).collect();
         let free = model.values.iter().filter(|(name, _)| !fixed.contains(name));
-        let with_parameters = free.filter_map(|(name, values)| {
-            let option = options::<N>().into_iter().find(|it| it.name() == *name)?;
-            Some((option, values.clone()))
-        });
+        let with_parameters =
+            free.filter_map(|(name, values)| Some((by_name.remove(name)?, Arc::clone(values))));
         Self { options: with_parameters.collect(), has_given_faults: fixed.contains("faults") }
     }
 
@@ -121,17 +136,22 @@ impl<N: Node> Varied<N> {
     }
 
     /// The options that drawn runs of these models change. The given options may rule out all values of another.
-    pub fn changed(&self, models: &[Nodes<N>]) -> Vec<&'static str> {
+    pub fn changed(&self, models: &[Nodes<N>]) -> HashSet<&'static str> {
         const SAMPLES: usize = 256;
         let rng = &mut Dice::new(0, 0);
-        let mut names = Vec::new();
-        for (option, _) in &self.options {
-            for model in models.iter().cycle().take(SAMPLES) {
-                let drawn = self.draw(model, rng);
-                if drawn.is_some_and(|it| option.get(&it.config) != option.get(&model.config)) {
-                    names.push(option.name());
-                    break;
+        let mut unchanged: Vec<_> = self.options.iter().map(|(option, _)| option).collect();
+        let mut names = HashSet::new();
+        for model in models.iter().cycle().take(SAMPLES) {
+            let Some(drawn) = self.draw(model, rng) else { continue };
+            unchanged.retain(|option| {
+                let is_changed = option.get(&drawn.config) != option.get(&model.config);
+                if is_changed {
+                    names.insert(option.name());
                 }
+                !is_changed
+            });
+            if unchanged.is_empty() {
+                break;
             }
         }
         names

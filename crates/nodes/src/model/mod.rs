@@ -244,7 +244,7 @@ impl<N: Node> Model for Nodes<N> {
 
     fn complexity(&self, steps: &[Step]) -> u64 {
         self.setup.nodes as u64
-            + self.nearer_to_defaults().len() as u64
+            + self.changed_options().len() as u64
             + self.setup.stress.complexity()
             + steps.iter().map(simplify::complexity).sum::<u64>()
     }
