@@ -11,6 +11,7 @@ mod rescue;
 mod run;
 mod sequences;
 mod sighted;
+mod undecided;
 
 use crate::lab::certify::CertifyOptions;
 use crate::lab::help::{BOUNDS, OUTPUT, WHAT};

@@ -1,6 +1,6 @@
 //! Adds up the JSON of several searches as if one machine had run them.
 
-use crate::report::coverage::{Coverage, NOT_APPLICABLE};
+use crate::report::coverage::{Coverage, NOT_APPLICABLE, REMEDIES};
 use crate::report::search::{GroupResult, SearchResult};
 use highwater_base::sort;
 use highwater_engine::run::Phase;
@@ -164,6 +164,9 @@ fn add_numbers(sum: &mut Value, other: &Value, json_path: &str) -> Result<(), St
     } else if let (Some(one), Some(two)) = (sum.as_f64(), other.as_f64()) {
         json!(one + two)
     } else if (json_path.contains(NOT_APPLICABLE) || sum.is_boolean()) && sum == other {
+        return Ok(());
+    } else if json_path.contains(REMEDIES) {
+        // A whole search has that of its first sequence.
         return Ok(());
     } else {
         return Err(json_path.to_owned());

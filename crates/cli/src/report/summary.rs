@@ -12,7 +12,7 @@ const MISSED_MAX: usize = 6;
 
 /// The summary of `coverage`. `asked_for` lists the selected invariants; an empty list means all.
 pub(super) fn summary(coverage: &Coverage, asked_for: &Value) -> String {
-    let tested = coverage.invariants.names_where(|counts| counts.tested > 0);
+    let tested = coverage.tested();
     let mut text =
         list(&format!("{} tested", counted(tested.len() as u64, "invariant")), &tested, ",");
     let mut claims = Vec::new();
@@ -22,13 +22,15 @@ pub(super) fn summary(coverage: &Coverage, asked_for: &Value) -> String {
         }
     }
     text += &list("service tested", &claims.iter().map(String::as_str).collect::<Vec<_>>(), ",");
-    let mut untested = coverage.not_covered_of(asked_for);
+    text += &coverage.undecided_text();
+    let mut untested = coverage.untested_of(asked_for);
     untested.extend(coverage.unmet_claims(|_| true));
     text += &list("NOT TESTED", &untested.iter().map(String::as_str).collect::<Vec<_>>(), ",");
     text += &not_applicable_text(&coverage.not_applicable);
     for (what, &count) in coverage.not_judged().iter() {
         if count > 0 {
             text += &format!("NOT JUDGED in {}: {what}\n", counted(count, "sequence"));
+            text.extend(coverage.remedies.get(what).map(|remedy| format!("  {remedy}\n")));
         }
     }
     let unused = coverage.operations.names_where(|counts| counts.applied == 0 && !counts.absent);

@@ -315,6 +315,9 @@ impl<M: Checked> Runner<M> {
         if !verdict.failures.is_empty() {
             groups.count(sequence, &verdict.failures);
         }
+        if !verdict.undecided.is_empty() {
+            watch::note_undecided(sequence, verdict.halted);
+        }
         *counted = 0;
     }
 

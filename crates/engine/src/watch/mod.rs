@@ -7,6 +7,7 @@
 //! that it has [sighted](Sightings).
 
 mod ending;
+mod inconclusive;
 mod progress;
 mod sightings;
 mod trail;
@@ -14,7 +15,9 @@ mod watchdog;
 
 pub use crate::run::panics::PanicWords;
 pub use ending::{Unfinished, is_rescuing, rescuing, save_unfinished_in};
-pub(crate) use progress::{Progress, note_violations, sequences};
+pub use inconclusive::UndecidedRun;
+pub use progress::note_remedy;
+pub(crate) use progress::{Progress, note_undecided, note_violations, sequences};
 pub use sightings::{Sighting, Sightings, Symptom};
 pub use trail::{Trail, is_trailed, trail_all_runs};
 pub use watchdog::{abandon_step, step_limit, watched};

@@ -1,5 +1,6 @@
 //! Watches the sequences of a search from another thread. They only note their number.
 
+use super::inconclusive::UndecidedRun;
 use super::sightings::Sightings;
 use super::trail::set_trailed;
 use super::watchdog::{self, Report, SLOT, Slot, abandon_step, step_limit};
@@ -40,6 +41,24 @@ fn begin(sequence: u64) {
 #[cold]
 pub(crate) fn note_violations(sequence: u64, failures: &[Failure]) {
     SIGHTINGS.with_borrow(|all| all.iter().for_each(|all| all.add(sequence, failures)));
+}
+
+/// Tells the search that a checker has given up in a sequence, which `limit` may have ended.
+#[cold]
+pub(crate) fn note_undecided(sequence: u64, limit: Option<&str>) {
+    let run = UndecidedRun { sequence, limit: limit.map(str::to_owned) };
+    if let Some(sightings) = SIGHTINGS.with_borrow(Clone::clone) {
+        lock(&sightings.inconclusive).note_undecided(run);
+    }
+}
+
+/// Tells the search on this thread, if there is one, how to avoid runs like the present one. `counter` counts them.
+#[cold]
+pub fn note_remedy(counter: &str, remedy: String) {
+    if let Some(sightings) = SIGHTINGS.with_borrow(Clone::clone) {
+        let sequence = SLOT.with(|slot| slot.sequence.load(Relaxed));
+        lock(&sightings.inconclusive).note_remedy(counter, sequence, remedy);
+    }
 }
 
 /// The threads of a search.

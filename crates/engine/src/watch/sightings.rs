@@ -1,5 +1,6 @@
 //! The violations that a search has seen, as soon as their step has ended. Its results have them only after a round.
 
+use super::inconclusive::{Inconclusive, UndecidedRun};
 use crate::model::Checked;
 use crate::run::panics::PanicWords;
 use crate::run::{Failure, NO_PANIC, Phase, Run, Scenario, careful_if_it_panics};
@@ -88,6 +89,7 @@ pub struct Sightings {
     /// For each symptom, the sequence that shows it soonest.
     soonest: Arc<Mutex<BTreeMap<Symptom, Sighting>>>,
     cut_off: Arc<Mutex<Option<(Duration, u64)>>>,
+    pub(super) inconclusive: Arc<Mutex<Inconclusive>>,
 }
 
 impl Sightings {
@@ -101,7 +103,7 @@ impl Sightings {
         campaign.run_with(Some(self), proceed, on_progress)
     }
 
-    /// As [`Campaign::run_together`], and learns of the runs that were cut off at any worker.
+    /// As [`Campaign::run_together`], and learns of the runs that were cut off or inconclusive at any worker.
     ///
     /// # Errors
     /// If another worker has failed.
@@ -122,7 +124,21 @@ impl Sightings {
                 self.note_cut_off(sequence, time);
             }
         }
+        let inconclusive = lock(&own.inconclusive).clone();
+        for other in hear_all(workers, &inconclusive)? {
+            lock(&self.inconclusive).add(other);
+        }
         Ok(results)
+    }
+
+    /// The first sequence in which a checker gave up.
+    pub fn first_undecided(&self) -> Option<UndecidedRun> {
+        lock(&self.inconclusive).undecided.clone()
+    }
+
+    /// The [remedy](super::note_remedy) for the first sequence that this counter counts.
+    pub fn remedy(&self, counter: &str) -> Option<String> {
+        lock(&self.inconclusive).remedies.get(counter).map(|(_, remedy)| remedy.clone())
     }
 
     pub(super) fn note_cut_off(&self, sequence: u64, time: Duration) {

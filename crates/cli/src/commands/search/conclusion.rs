@@ -7,8 +7,8 @@ use crate::lab::output::{error, print, warn_of_overflow};
 use crate::lab::pages::Pages;
 use crate::lab::{Exit, Failed, interrupt};
 use crate::report::{
-    CandidateResult, Finding, GRAVE, GroupResult, SEARCH_FORMAT, SearchResult, SearchVerdict,
-    coverage_json, picture_of, survey, worth_shrinking,
+    CandidateResult, Coverage, Finding, GRAVE, GroupResult, SEARCH_FORMAT, SearchResult,
+    SearchVerdict, picture_of, survey, worth_shrinking,
 };
 use highwater_base::stop;
 use highwater_engine::model::Checked;
@@ -173,7 +173,9 @@ impl<M: Checked> SearchRun<'_, M> {
             operations,
             findings: Vec::new(),
             groups,
-            coverage: coverage_json(&self.model, &results.tally, self.selection),
+            coverage: Coverage::of(&self.model, &results.tally, self.selection)
+                .with_remedies(|counter| self.sighted.sightings.remedy(counter))
+                .to_json(),
             confidence: None,
             seen: Some(results.tally.seen.clone()),
             timing: json!({"seconds": seconds, "operations_per_second": operations as f64 / seconds}),
@@ -213,6 +215,9 @@ impl<M: Checked> SearchRun<'_, M> {
                 time.as_secs(),
                 sequence + 1
             ));
+        }
+        if result.findings.is_empty() && !coverage.undecided().is_empty() {
+            self.save_undecided();
         }
         let exit = Exit::from(result.verdict);
         let is_missed = self.search.require_coverage && !open.is_empty();

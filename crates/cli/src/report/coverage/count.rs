@@ -45,6 +45,7 @@ impl Coverage {
             branches: facts.branches.iter().copied().zip(tally.branches).collect(),
             halted_sequences: Some(tally.halted),
             not_applicable: reasons.map(Named::read).unwrap_or_default(),
+            remedies: Named::default(),
             counters: counters(tally, model.run_facts().counted),
         }
     }

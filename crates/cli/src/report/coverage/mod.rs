@@ -20,6 +20,9 @@ use serde_json::{Value, json};
 /// The field of [`Coverage::not_applicable`], which the results of explorations have too.
 pub(super) const NOT_APPLICABLE: &str = "not_applicable";
 
+/// The field of [`Coverage::remedies`].
+pub(super) const REMEDIES: &str = "remedies";
+
 /// The field in which a nightly run has the symptoms of its findings, by signature. Programs build findings by a literal,
 /// so these cannot get a field.
 pub(super) const SYMPTOMS: &str = "symptoms";
@@ -44,6 +47,9 @@ pub(crate) struct Coverage {
     /// The invariants that cannot apply and whatever else is left open, each with its reason.
     #[serde(skip_serializing_if = "Named::is_empty")]
     pub not_applicable: Named<String>,
+    /// What to do about some of the checks that were [waived](Self::not_judged).
+    #[serde(skip_serializing_if = "Named::is_empty")]
+    pub remedies: Named<String>,
     /// The model's own counters, at the paths that it names.
     #[serde(flatten)]
     counters: Value,
@@ -135,6 +141,15 @@ impl Coverage {
         Named::read(&self.counters[NOT_JUDGED])
     }
 
+    /// Adds the remedy for each check that was waived. `remedy_of` takes the JSON path of its counter.
+    pub fn with_remedies(mut self, remedy_of: impl Fn(&str) -> Option<String>) -> Self {
+        let waived = self.not_judged();
+        let names = waived.names_where(|&count| count > 0).into_iter();
+        self.remedies =
+            names.filter_map(|it| Some((it, remedy_of(&format!("{NOT_JUDGED}.{it}"))?))).collect();
+        self
+    }
+
     pub fn lost_writes(&self, level: &str) -> LostWrites {
         LostWrites::deserialize(&self.counters["gone"][level]).unwrap_or_default()
     }
@@ -148,6 +163,11 @@ impl Coverage {
         self.operations.iter().any(|(_, counts)| counts.applied > 0)
     }
 
+    /// The invariants whose premise has occurred, and on which no checker gave up.
+    pub fn tested(&self) -> Vec<&str> {
+        self.invariants.names_where(|it| it.tested > 0 && !it.is_undecided())
+    }
+
     /// The invariants that the checker gave up on in some sequence.
     pub fn undecided(&self) -> Vec<&str> {
         self.invariants.names_where(InvariantCounts::is_undecided)
@@ -159,9 +179,11 @@ impl Coverage {
         names.into_iter().map(str::to_owned).collect()
     }
 
-    /// The same among the requested invariants. `asked_for` lists their names; an empty list means all.
-    pub fn not_covered_of(&self, asked_for: &Value) -> Vec<String> {
-        let mut open = self.not_covered();
+    /// The requested invariants whose premise never occurred, although no checker gave up on them. `asked_for` lists
+    /// their names; an empty list means all.
+    pub fn untested_of(&self, asked_for: &Value) -> Vec<String> {
+        let names = self.invariants.names_where(|it| it.tested == 0 && !it.is_undecided());
+        let mut open: Vec<_> = names.into_iter().map(str::to_owned).collect();
         if let Some(names) = asked_for.as_array().filter(|names| !names.is_empty()) {
             open.retain(|name| names.iter().any(|other| other == name.as_str()));
         }

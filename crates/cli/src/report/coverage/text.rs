@@ -35,7 +35,7 @@ pub(in crate::report) fn not_applicable_text(reasons: &Named<String>) -> String 
 impl Coverage {
     /// One or two lines, including requested properties that were not tested.
     pub fn in_short(&self, asked_for: &Value) -> String {
-        let tested = self.invariants.len() - self.not_covered().len();
+        let tested = self.tested().len();
         let mut text = format!("\n{} tested", counted(tested as u64, "invariant"));
         if !self.branches.is_empty() {
             let reached = self.branches.names_where(|&count| count > 0).len();
@@ -43,11 +43,22 @@ impl Coverage {
                 &format!(", {reached} of {} branches of the protocol reached", self.branches.len());
         }
         text.push('\n');
-        let open = self.not_covered_of(asked_for);
+        let open = self.untested_of(asked_for);
         if !open.is_empty() {
             text += &format!("NOT TESTED: {}\n", open.join(", "));
         }
-        text + &not_applicable_text(&self.not_applicable)
+        text + &self.undecided_text() + &not_applicable_text(&self.not_applicable)
+    }
+
+    /// A line for each invariant on which a checker gave up.
+    pub(in crate::report) fn undecided_text(&self) -> String {
+        let mut text = String::new();
+        for (name, counts) in self.invariants.iter() {
+            if let Some(count @ 1..) = counts.undecided_sequences {
+                text += &format!("UNDECIDED in {}: {name}\n", counted(count, "sequence"));
+            }
+        }
+        text
     }
 
     fn operations_text(&self) -> String {
