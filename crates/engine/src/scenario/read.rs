@@ -219,6 +219,20 @@ fn reason_of<M: Checked>(model: &M, operation: &Value, bad: &BadOperation) -> St
     operation.get(&bad.field).and_then(|value| wrong_type(value, &accepted)).unwrap_or_else(reason)
 }
 
+/// Whether a file has all parameters that a saved one has. Otherwise it is handwritten.
+fn is_complete<M>(all: &[Parameter<M>], given: &Map<String, Value>) -> bool {
+    all.iter().all(|it| !it.is_always_saved() || given.contains_key(it.name()))
+}
+
+/// Gives a saved finding the recovery of the release that wrote it, because it may depend on each step of that.
+fn add_earlier_recovery<M>(all: &[Parameter<M>], given: &mut Map<String, Value>) {
+    for parameter in all {
+        if let Some(value) = &parameter.in_earlier_recoveries {
+            given.entry(parameter.name()).or_insert_with(|| value.clone());
+        }
+    }
+}
+
 /// Completes the parameters of a file that has exactly those which an earlier release wrote.
 fn add_former_values<M>(all: &[Parameter<M>], given: &mut Map<String, Value>, is_finding: bool) {
     // Release ef8a4939 also omitted a former value when it shrank such a run with a stress.
@@ -226,7 +240,7 @@ fn add_former_values<M>(all: &[Parameter<M>], given: &mut Map<String, Value>, is
         given.contains_key(it.name()) && !(is_finding && it.needs_second_phase)
     };
     let keys: Vec<_> = all.iter().filter(is_key).map(Parameter::name).collect();
-    let is_complete = all.iter().all(|it| !it.is_always_saved() || given.contains_key(it.name()));
+    let is_complete = is_complete(all, given);
     for parameter in all {
         let is_old = parameter.are_former_keys(&keys).unwrap_or(is_complete);
         if let Some(value) = parameter.former().filter(|_| is_old) {
@@ -243,6 +257,11 @@ fn configure<M: Checked>(model: &mut M, fields: &mut Fields) -> Result<(), Probl
     let parameters = model.own_parameters();
     let is_finding = fields.fields.get("expect").is_some_and(|it| it["verdict"] == VIOLATED);
     add_former_values(&parameters, &mut given, is_finding);
+    let is_of_recovery =
+        fields.fields.get("expect").is_some_and(|it| it["phase"] == Phase::Recovery.name());
+    if is_of_recovery && (fields.fields.contains_key("found") || is_complete(&parameters, &given)) {
+        add_earlier_recovery(&parameters, &mut given);
+    }
     for parameter in parameters.iter().filter(|one| one.scope() != Scope::Offers) {
         known.push(parameter.name());
         // In older formats, some parameters are top-level fields.
