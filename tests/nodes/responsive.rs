@@ -242,10 +242,11 @@ fn a_load_without_any_answer_has_failed() {
         [Debounce, GroupCommit].map(|it| at_start(model(it, "load"))),
         [Some("no-answer-under-load"), None]
     );
-    // It goes on beyond its usual limit, and is undecided at its last one.
+    // It goes on beyond its usual limit, and is undecided if it cannot keep the timer from firing.
     let with_timeout = |ticks| model(Debounce, "load").with_longest_timeout(ticks);
     assert_eq!(at_start(with_timeout(400)), Some("no-answer-under-load"));
-    assert!(!Scenario::new(with_timeout(5000), Vec::new()).verdict().undecided.is_empty());
+    assert_eq!(at_start(with_timeout(5000)), Some("no-answer-under-load"));
+    assert!(!Scenario::new(with_timeout(50_000), Vec::new()).verdict().undecided.is_empty());
 }
 
 #[test]

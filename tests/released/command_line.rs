@@ -111,6 +111,12 @@ fn stalls_with_delayed_messages_keep_their_results() {
     assert_results_are_kept("tests/released/shrunk/58de6b70", 4);
 }
 
+/// These violations need a timer that is late in the recovery, although a node leads.
+#[test]
+fn findings_that_need_a_late_timer_keep_their_results() {
+    assert_results_are_kept("tests/released/shrunk/58de6b70-late-timers", 2);
+}
+
 /// A scenario does not expect a kind of violation, so the name of each file ends with it.
 #[test]
 fn stalls_with_delayed_messages_keep_their_kinds() {

@@ -103,12 +103,12 @@ fn a_correct_protocol_is_clean_with_a_latency_and_slow_followers() {
         for design in [with_short_timers(quirk, dice), with_long_timers(quirk, dice)] {
             let context = format!("seed {seed}: {quirk:?} in {design:?}");
             let latency = dice.pick(&[2, bearable_latency(&design)]);
-            let model = with_case(design, "responsive").with_latency(latency);
+            let model = with_case(design.clone(), "responsive").with_latency(latency);
             let counts = Counts::of(&model.surviving_slow_followers(), seed, first..first + 3);
             assert_eq!(["violated", "undecided"].map(|it| counts.sum(it)), [0, 0], "{context}");
             assert_eq!(counts.sum("claims") + counts.sum("not_judged"), 3, "{context}");
             held += counts.sum("claims");
-            unjudged += counts.sum("not_judged");
+            unjudged += counts.unjudged_despite_timers(&design);
         }
     }
     assert!(held > 4 * unjudged, "{held} cases held, and {unjudged} were not judged");

@@ -2,6 +2,8 @@
 
 mod family;
 mod latency;
+mod long_timers;
+mod punctuality;
 mod slow_followers;
 
 use family::Quirk::{self, *};
@@ -13,10 +15,13 @@ use highwater::search::{Campaign, SequenceOptions, Stop};
 use highwater_base::dice::{Dice, seeds};
 use highwater_base::test_size::sized;
 use std::collections::BTreeMap;
+use std::ops::{Range, RangeInclusive};
 
 const CORRECT: [Quirk; 5] = [Plain, GroupCommit, TwoRecords, Clocked, ProbesBackwards];
 
 const OUTAGE: &str = "recover,follower-down,change,writes-12,wait-4";
+
+const LONG_LOAD: &str = "not_judged.steady clients that outlast the longest timer";
 
 /// Each with a case that shows it.
 const BROKEN: [(Quirk, &str); 7] = [
@@ -54,6 +59,11 @@ fn with_long_timers(quirk: Quirk, dice: &mut Dice) -> Design {
     design
 }
 
+/// By the manual, a load allows timers of at most 341 ticks.
+fn allows_load(design: &Design) -> bool {
+    design.lag.max(design.session).max(design.idle) <= 341
+}
+
 fn with_case(design: Design, case: &str) -> Nodes<Replica> {
     with_stress(design.model().responsive(), case)
 }
@@ -79,8 +89,17 @@ fn result<N: Node>(model: Nodes<N>) -> &'static str {
 struct Counts(BTreeMap<&'static str, u64>);
 
 impl Counts {
-    fn of(model: &Nodes<Replica>, seed: u64, runs: std::ops::Range<u64>) -> Self {
-        let options = SequenceOptions { operations: 0..=60, ..SequenceOptions::default() };
+    fn of<N: Node>(model: &Nodes<N>, seed: u64, runs: Range<u64>) -> Self {
+        Self::of_lengths(model, seed, runs, 0..=60)
+    }
+
+    fn of_lengths<N: Node>(
+        model: &Nodes<N>,
+        seed: u64,
+        runs: Range<u64>,
+        operations: RangeInclusive<u32>,
+    ) -> Self {
+        let options = SequenceOptions { operations, ..SequenceOptions::default() };
         let campaign = Campaign {
             source: &Nodes::usual_sequences().source(model, &options),
             seed,
@@ -100,6 +119,12 @@ impl Counts {
     fn sum(&self, prefix: &str) -> u64 {
         self.0.iter().filter(|(name, _)| name.starts_with(prefix)).map(|(_, count)| count).sum()
     }
+
+    /// The cases that were not judged, without the loads that the timers of this design are too long for.
+    fn unjudged_despite_timers(&self, design: &Design) -> u64 {
+        let excused = if allows_load(design) { 0 } else { self.sum(LONG_LOAD) };
+        self.sum("not_judged") - excused
+    }
 }
 
 #[test]
@@ -117,60 +142,10 @@ fn a_correct_protocol_is_clean_with_any_timers_and_each_case_is_counted_once() {
             assert_eq!(["violated", "undecided"].map(|it| counts.sum(it)), [0, 0], "{context}");
             assert_eq!(counts.sum("claims") + counts.sum("not_judged"), 3, "{context}");
             held += counts.sum("claims");
-            unjudged += counts.sum("not_judged");
+            unjudged += counts.unjudged_despite_timers(&design);
         }
     }
     assert!(held > 4 * unjudged, "{held} cases held, and {unjudged} were not judged");
-}
-
-#[test]
-fn long_timers_never_make_a_broken_protocol_clean() {
-    for seed in seeds(sized(14, 70)) {
-        let dice = &mut Dice::new(seed, 0);
-        let (quirk, case) = BROKEN[seed as usize % BROKEN.len()];
-        let short = result(with_case(with_short_timers(quirk, dice), case));
-        assert!(!["clean", "undecided"].contains(&short), "seed {seed}: {quirk:?} is {short}");
-        let design = with_long_timers(quirk, dice);
-        let long = result(with_case(design.clone(), case));
-        assert_ne!(long, "clean", "seed {seed}: {quirk:?} in {design:?}");
-        if design.lag.max(design.session).max(design.idle) <= 300 {
-            assert_ne!(long, "undecided", "seed {seed}: {quirk:?} in {design:?}");
-        }
-    }
-}
-
-#[test]
-fn a_load_that_ends_before_the_bounds_tests_nothing_until_the_timeout_is_stated() {
-    let model = |quirk| {
-        let design = Design { quirk: quirk as usize, beat: 4, session: 16, lag: 16, idle: 60_000 };
-        with_case(design, "recover,steady-writes")
-    };
-    let counts = |model| {
-        let counts = Counts::of(&model, 0, 0..1);
-        ["claims", "not_judged", "undecided", "violated"].map(|it| counts.sum(it))
-    };
-    assert_eq!(counts(model(Plain)), [0, 1, 0, 0]);
-    assert_eq!(counts(model(Debounce)), [0, 1, 1, 0]);
-    assert_eq!(counts(model(Plain).with_longest_timeout(16)), [1, 0, 0, 0]);
-    assert_eq!(counts(model(Debounce).with_longest_timeout(16)), [0, 0, 0, 1]);
-    assert_eq!(counts(model(CountsLag).with_longest_timeout(30 * 16)), [0, 1, 0, 0]);
-}
-
-#[test]
-fn a_timer_does_not_stand_in_for_a_counted_timeout() {
-    let model = |lag| {
-        let design = Design {
-            quirk: CountsAndKeepsAtEnd as usize,
-            beat: 4,
-            session: 30 * lag,
-            lag,
-            idle: 0,
-        };
-        with_case(design, "recover,steady-writes")
-    };
-    assert_eq!(result(model(8)), "healthy-replica-leaves-isr");
-    let counts = Counts::of(&model(16).with_longest_timeout(30 * 16), 0, 0..1);
-    assert_eq!(["claims", "not_judged"].map(|it| counts.sum(it)), [0, 1]);
 }
 
 #[test]

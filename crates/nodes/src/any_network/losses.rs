@@ -94,7 +94,11 @@ struct Trial<'t> {
 }
 
 impl Executor for Trial<'_> {
-    fn world(&mut self) -> &mut World {
+    fn world(&self) -> &World {
+        self.world
+    }
+
+    fn world_mut(&mut self) -> &mut World {
         self.world
     }
 

@@ -175,9 +175,3 @@ impl<N: Node> Identity for Cluster<N> {
         self.with_network().identify_in_order(words);
     }
 }
-
-impl<N: Node> AsMut<World> for Cluster<N> {
-    fn as_mut(&mut self) -> &mut World {
-        &mut self.world
-    }
-}

@@ -6,7 +6,7 @@ use crate::api::faults::{Attribute, Faults};
 use crate::api::varying::Values;
 use crate::process::in_memory::{InMemory, Plain};
 use crate::process::replayed::Replayed;
-use crate::progress::plan::Stress;
+use crate::progress::plan::{Revision, Stress};
 use crate::world::setup::{COPIES, LogAccess, Part, RECOVERY_TICKS, Role, Setup, Weak};
 use crate::world::storage::{DamageFunction, Storage};
 use crate::world::{Factories, Process, Simulator};
@@ -125,6 +125,7 @@ impl<N: Node> Nodes<N> {
             recovery_steps: 4_000_000,
             recovery_messages: 512,
             skips_idle_timers: false,
+            revision: Revision::default(),
             log: None,
             state_machine: None,
             storage: Storage::default(),

@@ -237,8 +237,8 @@ impl LogWatch {
         }
     }
 
-    pub fn end_recovery(&mut self, recovered: Recovered, findings: &mut Findings) {
-        let Recovered { is_written, ticks, given_up, target, .. } = recovered;
+    pub fn end_recovery(&mut self, recovered: &Recovered, findings: &mut Findings) {
+        let Recovered { is_written, ticks, given_up, target, .. } = *recovered;
         self.logs.target = target.unwrap_or(usize::MAX);
         for node in given_up {
             self.logs.exempt.insert(node.into());

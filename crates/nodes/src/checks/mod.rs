@@ -20,7 +20,9 @@ pub(crate) use applicable::{named, not_applicable, properties};
 pub(crate) use hints::hint;
 pub(crate) use names::NodeNames;
 pub(crate) use own::FREE;
-pub(crate) use situations::{SITUATIONS, situation_bits, situations, situations_of_proofs};
+pub(crate) use situations::{
+    SITUATIONS, counter_of, situation_bits, situations, situations_of_proofs,
+};
 
 use crate::api::call::Call;
 use crate::progress::{Reason, Recovered};
@@ -238,16 +240,16 @@ impl Checks {
         }
     }
 
-    pub fn end_recovery(&mut self, recovered: Recovered, findings: &mut Findings) {
-        let Recovered { is_read, is_written, ticks, stuck, .. } = recovered;
+    pub fn end_recovery(&mut self, recovered: &Recovered, findings: &mut Findings) {
+        let Recovered { is_read, is_written, ticks, stuck, .. } = *recovered;
         let stall = recovered.stall();
         let is_exempt =
             recovered.is_beyond_limits && self.log.as_ref().is_some_and(|log| log.has_reconfigured);
         if let Some(situations) = &mut self.situations {
-            situations.end(&recovered, is_exempt);
+            situations.end(recovered, is_exempt);
             // A claim is a part of `recovery`.
             if self.checks_recovery {
-                situations.note_verdict(&recovered);
+                situations.note_verdict(recovered);
             }
         }
         if recovered.unjudged() == Some(Reason::SuspectedStall) {

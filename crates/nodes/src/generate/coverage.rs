@@ -2,8 +2,7 @@
 
 use super::features::{Family, Hits};
 use super::scenes::has_races;
-use crate::generate::shape::mixed;
-use crate::generate::shape::words;
+use crate::generate::shape::{mixed, words};
 use crate::generate::summary::{Facts, NodeSummary, Summaries};
 use crate::world::{Effects, InFlight, Simulator, World};
 use crate::{Answer, Id, Step};

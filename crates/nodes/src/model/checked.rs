@@ -157,7 +157,7 @@ impl<N: Node> Checked for Nodes<N> {
     ) -> Option<&'static str> {
         ghost.checks.begin_recovery(findings);
         let mut executor = Checking::new(self, cluster, ghost, findings);
-        progress::stop_faults(self.simulator(), &mut executor).err()?.limit()
+        progress::stop_faults(self.simulator(), &mut executor).err()?.limit(&self.setup)
     }
 
     fn recover(
@@ -182,21 +182,20 @@ impl<N: Node> Checked for Nodes<N> {
         let apply = |cluster: &mut Cluster<N>, step: &Step, effects: &mut Effects| {
             cluster.apply(self, step, effects, Some(story))
         };
-        progress::stop_faults(self.simulator(), &mut (cluster, apply)).err()?.limit()
+        progress::stop_faults(self.simulator(), &mut (cluster, apply)).err()?.limit(&self.setup)
     }
 
     fn tell_recovery(&self, cluster: &mut Cluster<N>, story: &mut Story) -> Option<&'static str> {
         // A shrunk run leaves most messages in flight. Their long arrows would cross all those that matter.
         story.abandon_messages();
-        let mut clock = report::Stopwatch::default();
         let apply = |cluster: &mut Cluster<N>, step: &Step, effects: &mut Effects| {
             if story.wants_records() {
-                story.at(clock.read(&cluster.world));
+                story.at(cluster.world.shared.now);
             }
             tell::cause(&self.setup, step, story);
             cluster.apply(self, step, effects, Some(story))
         };
-        progress::recover(self.simulator(), &mut (cluster, apply)).err()?.limit()
+        progress::recover(self.simulator(), &mut (cluster, apply)).err()?.limit(&self.setup)
     }
 
     /// A search for a continuation takes thousands of steps, which is too slow for nodes in another process.

@@ -4,7 +4,8 @@ use crate::api::call::Call;
 use crate::api::faults::Attribute;
 use crate::api::varying;
 use crate::progress::plan::Stress;
-use crate::progress::{Bounds, LOAD_TICKS_MAX, longest_timeout};
+use crate::progress::report::remedy;
+use crate::progress::{Bounds, Timeout};
 use crate::world::{Simulator, World};
 use crate::{Fault, Node, Nodes};
 use highwater_engine::vocabulary::Claim;
@@ -29,27 +30,24 @@ fn limits_of_losses(simulator: Simulator<'_>) -> Vec<String> {
 
 /// What the timeouts of the initial state leave open.
 fn limits_of_time(simulator: Simulator<'_>, world: &World) -> Vec<(String, String)> {
-    let timeout_with = |latency| longest_timeout(&simulator, world, simulator.all(), latency);
+    let timeout_with = |latency| Timeout::of(&simulator, world, simulator.all(), latency);
     let mut open = Vec::new();
     if simulator.is_responsive {
-        let timeout = timeout_with(simulator.latency.unwrap_or(1));
+        let timeout = timeout_with(simulator.latency.unwrap_or(1)).ticks;
         let bounds = Bounds::new(simulator.response_bounds, timeout, 0);
         let source = if simulator.response_bounds.is_some() || simulator.longest_timeout.is_some() {
             ""
-        } else if timeout > timeout_with(1) {
+        } else if timeout > timeout_with(1).ticks {
             ", by the latency"
         } else {
             ", by the timers"
         };
         open.push(("tighter bounds".into(), format!("{bounds}{source}")));
     }
-    if simulator.serves_under_load && Bounds::new(None, timeout_with(1), 0).window > LOAD_TICKS_MAX
+    if simulator.serves_under_load
+        && let Some(remedy) = remedy::of_long_timeout(&simulator, timeout_with(1))
     {
-        let remedy = format!(
-            "a timer is too long; shorten it, or if it is idle, state {}",
-            Call::LONGEST_TIMEOUT
-        );
-        open.push(("a whole load".into(), simulator.translated(remedy)));
+        open.push(("a whole load".into(), remedy));
     }
     open
 }

@@ -7,7 +7,7 @@ mod picture;
 mod recovery;
 
 use crate::api::faults::{self, Faults};
-use crate::progress::plan::{STRESS, Stress};
+use crate::progress::plan::{Revision, STRESS, Stress};
 use crate::shrink::simplify;
 use crate::step::{self, KINDS};
 use crate::world::Effects;
@@ -102,7 +102,8 @@ impl<N: Node> Model for Nodes<N> {
             if is_real && one.name() == "system_seed" { one.of(Scope::Drawn) } else { one }
         };
         let stress = Stress::parameter(&self.setup);
-        Self::parameters().into_iter().map(scoped).chain(stress).collect()
+        let revision = self.setup.has_writes.then(Revision::parameter);
+        Self::parameters().into_iter().map(scoped).chain(stress).chain(revision).collect()
     }
 
     fn fix_parameters(&mut self, fixed: Fixed) {

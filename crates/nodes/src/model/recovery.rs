@@ -1,13 +1,16 @@
 //! Plays a recovery under the checks.
 
+use crate::checks::counter_of;
 use crate::checks::ghost::Ghost;
 use crate::progress::plan::Stress;
-use crate::progress::{self, Executor, Halt};
+use crate::progress::report::remedy;
+use crate::progress::{self, Executor, Halt, Reason, Recovered};
 use crate::world::{Effects, World};
 use crate::{Cluster, Node, Nodes, Step};
 use highwater_engine::model::{Checked, Outcome, Words};
 use highwater_engine::recoveries::Recoveries;
 use highwater_engine::run::aftermath::Aftermath;
+use highwater_engine::watch;
 use highwater_invariants::Findings;
 
 /// An [`Executor`] that checks each step of recovery.
@@ -21,7 +24,11 @@ pub(crate) struct Checking<'p, N: Node> {
 }
 
 impl<N: Node> Executor for Checking<'_, N> {
-    fn world(&mut self) -> &mut World {
+    fn world(&self) -> &World {
+        &self.cluster.world
+    }
+
+    fn world_mut(&mut self) -> &mut World {
         &mut self.cluster.world
     }
 
@@ -68,16 +75,30 @@ impl<'p, N: Node> Checking<'p, N> {
         self.known = known;
         match progress::recover(self.model.simulator(), &mut self) {
             Ok(recovered) => {
-                self.ghost.checks.end_recovery(recovered, self.findings);
+                self.note_remedy(&recovered);
+                self.ghost.checks.end_recovery(&recovered, self.findings);
                 None
             }
             Err(halt) => {
                 let has_stress = self.model.setup.stress != Stress::None;
-                if halt == Halt::NoSteps || halt == Halt::NoNumbers && has_stress {
+                if matches!(halt, Halt::NoSteps | Halt::LongTimeout)
+                    || halt == Halt::NoNumbers && has_stress
+                {
                     self.ghost.checks.give_up_recovery(self.findings);
                 }
-                halt.limit()
+                halt.limit(&self.model.setup)
             }
+        }
+    }
+
+    /// Only a run shows which timer is too long for a load, because a role or a write may set it.
+    fn note_remedy(&self, recovered: &Recovered) {
+        if let Some(reason @ (Reason::LongWindow | Reason::LongLoad | Reason::SuspectedStall)) =
+            recovered.unjudged()
+            && let Some(timeout) = recovered.timeout
+            && let Some(remedy) = remedy::of_long_timeout(&self.model.setup, timeout)
+        {
+            watch::note_remedy(counter_of(reason), remedy);
         }
     }
 }

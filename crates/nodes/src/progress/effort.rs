@@ -2,11 +2,12 @@
 
 use crate::world::setup::Setup;
 
+/// The longest window in which clients send in every tick. Only such a *dense* load can hold. Its log grows, and each
+/// step checks the log, so its time grows with the square of its length.
+pub(crate) const DENSE_TICKS_MAX: u64 = 1024;
+
 /// The most rounds of accepted requests without a whole window of good service, and the most rounds of pauses.
 pub(crate) const ROUNDS_MAX: u64 = 8192;
-
-/// Number of rounds in a window of a thin load.
-pub(crate) const THIN_ROUNDS: u64 = 24;
 
 /// The shares of the stresses, and their limits. Periods are primes, so that each strategy gets each stress.
 pub(crate) struct Effort {
@@ -20,14 +21,14 @@ pub(crate) struct Effort {
     pub skips_recovery: bool,
     /// Whether a drawn `load` need not outlast idle timers.
     pub skips_idle_timers: bool,
-    /// The longest window in which clients send in every tick. The time of a load grows with the square of its length.
-    pub dense_window: u64,
-    /// The steps for which a longer window is followed, or a wait after its bound.
+    /// The longest window in which a client tries again within a few ticks. With longer timers, it waits longer.
+    pub hasty_window: u64,
+    /// The steps for which good service is followed beside long timers, or a wait after its bound.
     pub watched_steps: u32,
-    /// The rounds of requests, and the steps, that may go into confirming a suspected stall. Each run beside a slow
-    /// follower has as many steps.
-    pub suspect_rounds: u64,
-    pub suspect_steps: u32,
+    /// The rounds for which a thin load keeps a timer from firing.
+    pub postponing_rounds: u64,
+    /// The steps of each run beside a slow follower, if the timers are long.
+    pub compared_steps: u32,
 }
 
 /// From a run on, one in `period` has a case.
@@ -43,18 +44,18 @@ const MODEL: Effort = Effort {
     long_outage_period: 61,
     skips_recovery: false,
     skips_idle_timers: false,
-    dense_window: 512,
+    hasty_window: 512,
     watched_steps: 100_000,
-    suspect_rounds: 4096,
-    suspect_steps: 1_000_000,
+    postponing_rounds: 4200,
+    compared_steps: 1_000_000,
 };
 
 /// Real code in this process, or a program that reports its states.
 const CODE: Effort = Effort {
-    dense_window: 192,
+    hasty_window: 192,
     watched_steps: 8000,
-    suspect_rounds: 1280,
-    suspect_steps: 30_000,
+    postponing_rounds: 1400,
+    compared_steps: 30_000,
     ..MODEL
 };
 

@@ -1,13 +1,16 @@
 //! The end of a run: faults stop, clocks are true, and clients try until they are served. Some runs also have a
-//! stress, which tests a claim of progress.
+//! *stress*, which tests a claim of progress.
 //!
 //! | module | its job |
 //! |-|-|
-//! | [`driver`] | passes time, delivers messages, and keeps the lasting faults |
-//! | [`scripts`] | the usual recovery, load and failover |
+//! | [`plan`] | names the stress of a run, and draws it |
+//! | [`effort`] | limits what the stresses may cost |
+//! | [`driver`] | takes all steps, and keeps the clock, the lasting faults and the log of requests |
+//! | [`scripts`] | play the usual recovery, load and failover |
 //! | [`case`] | plays a case of `responsive`, and observes the cluster |
 //! | [`clients`] | send the requests of a case, retry and back off |
 //! | [`judge`] | turns observations into a verdict |
+//! | [`report`] | explains a stall |
 //!
 //! It all consists of ordinary steps, so a violation in it can be written out and shrunk.
 
@@ -20,16 +23,12 @@ pub(crate) mod plan;
 pub(crate) mod report;
 mod scripts;
 
-pub(crate) use case::ticks_until_wait_ends;
-pub(crate) use driver::{Executor, Halt, stop_faults};
-pub(crate) use driver::{Outage, RequestKind, longest_timeout};
-pub(crate) use judge::{Bounds, Reason, Verdict};
-pub(crate) use judge::{Recovered, Stall};
-pub(crate) use scripts::LOAD_TICKS_MAX;
+pub(crate) use driver::{Executor, Halt, Timeout, stop_faults};
+pub(crate) use judge::{Bounds, Reason, Recovered, Stall, Verdict};
 
-use crate::progress::judge::convergence::{given_up, stuck};
 use crate::world::Simulator;
-use driver::Driver;
+use driver::{Driver, Outage};
+use judge::{given_up, stuck};
 use scripts::Recovery;
 
 /// Plays the recovery of a run, with its stress.
@@ -37,17 +36,21 @@ pub(crate) fn recover(
     simulator: Simulator<'_>,
     executor: &mut dyn Executor,
 ) -> Result<Recovered, Halt> {
+    play(&mut Driver::new(simulator, executor))
+}
+
+fn play(driver: &mut Driver<'_>) -> Result<Recovered, Halt> {
+    let simulator = driver.simulator;
     if !simulator.has_writes {
         return Ok(Recovered::default());
     }
-    let mut driver = Driver::new(simulator, executor);
     let mut recovery = Recovery::default();
     let (verdict, outage) = match simulator.stress.case() {
-        Some(case) => case::play(&mut driver, &mut recovery, case)?,
-        None => (scripts::play(&mut driver, &mut recovery)?, Outage::default()),
+        Some(case) => case::play(driver, &mut recovery, case)?,
+        None => (scripts::play(driver, &mut recovery)?, Outage::default()),
     };
-    let service = driver.state.service;
-    let world = &*driver.world();
+    let service = driver.requests().service();
+    let world = driver.world();
     Ok(Recovered {
         is_read: service.is_read,
         is_written: service.is_written,
@@ -58,6 +61,7 @@ pub(crate) fn recover(
         is_beyond_limits: !service.is_complete() && world.exceeds_limits(simulator),
         had_too_few_fit: recovery.had_too_few_fit,
         stress: simulator.stress,
+        timeout: recovery.timeout,
         outage,
         verdict: Some(verdict),
     })

@@ -187,6 +187,12 @@ impl Clients {
         !self.open.is_empty()
     }
 
+    /// The last request that was made, among those that wait.
+    #[inline]
+    pub fn newest(&self) -> Option<Request> {
+        self.open.iter().rev().find(|(_, node)| node.is_some()).map(|&(request, _)| request)
+    }
+
     pub fn waiting(&self) -> impl Iterator<Item = Request> {
         self.taken().map(|(request, _)| request)
     }

@@ -48,11 +48,12 @@ impl World {
         self.encode(false, 0, Purpose::Liveness, words);
     }
 
-    /// Writes an identity that also has all that a schedule depends on: the time, and the order of all messages.
+    /// Writes an identity that also has all that a schedule depends on: when each timer is due, and the order of all messages.
     pub fn identify_with_schedule(&self, words: &mut Words) {
         self.identify_in_order(words);
-        words.word(self.shared.now);
-        self.hosts.iter().flat_map(|host| &host.timers.set).for_each(|it| words.word(it.due));
+        for timer in self.timers() {
+            words.word(timer.due.wrapping_sub(self.shared.now));
+        }
         let links = self.shared.wire.messages().map(|it| it.from.index() << 8 | it.to.index());
         links.for_each(|link| words.word(link as u64));
     }

@@ -3,7 +3,7 @@
 use crate::api::faults::Faults;
 use crate::api::log_view::{entry, value_in};
 use crate::checks::state_machine::StateMachine;
-use crate::progress::plan::Stress;
+use crate::progress::plan::{Revision, Stress};
 use crate::step::{self, OUTCOMES_MAX};
 use crate::world::storage::Storage;
 use crate::{Action, Assignment, Fault, Id, Limit, LogView, MessageName, Step};
@@ -53,6 +53,8 @@ pub(crate) struct Setup {
     pub recovery_messages: u32,
     /// Whether a load need not outlast idle timers. Only a search sets this, and no file has it.
     pub skips_idle_timers: bool,
+    /// That of the recovery. Only a file sets it.
+    pub revision: Revision,
     pub log: Option<LogAccess>,
     pub state_machine: Option<Arc<dyn StateMachine>>,
     pub storage: Storage,

@@ -12,6 +12,12 @@ use highwater_engine::panel::Story;
 const NO_CLOCKS: &str = "the model has no clocks";
 
 impl World {
+    /// The timers of all nodes.
+    #[inline]
+    pub fn timers(&self) -> impl Iterator<Item = &Timer> + Clone {
+        self.hosts.iter().flat_map(|host| &host.timers.set)
+    }
+
     /// The time that may pass before some timer must fire. A late timer amounts to a pause of its node, so there is no
     /// limit if the model survives unlimited pauses.
     fn slack(&self, setup: &Setup) -> u64 {
@@ -132,8 +138,8 @@ impl World {
 
     /// Offers powers of two, up to twice the longest timer. A search also draws longer waits.
     pub(super) fn offer_waits(&self, setup: &Setup, add: impl FnMut(Step)) {
-        let timers = self.hosts.iter().flat_map(|host| &host.timers.set);
-        let longest = timers.map(|timer| 2 * u64::from(timer.ticks)).max().filter(|&it| it > 0);
+        let longest =
+            self.timers().map(|timer| 2 * u64::from(timer.ticks)).max().filter(|&it| it > 0);
         let most = longest.unwrap_or(1024).max(64).min(self.slack(setup) / TICK);
         let all =
             (0..u16::BITS).map(|bit| 1 << bit).filter(|&ticks: &u16| u64::from(ticks) <= most);

@@ -2,7 +2,7 @@
 
 mod table;
 
-pub(crate) use table::{SITUATIONS, situation_bits, situations, situations_of_proofs};
+pub(crate) use table::{SITUATIONS, counter_of, situation_bits, situations, situations_of_proofs};
 
 use crate::api::faults::Attribute;
 use crate::checks::logs::Logs;

@@ -162,6 +162,11 @@ impl From<Reason> for Situation {
     }
 }
 
+/// The JSON path of the number of runs that were not judged for this reason.
+pub(crate) fn counter_of(reason: Reason) -> &'static str {
+    SITUATIONS[Situation::from(reason) as usize]
+}
+
 /// The situations that need neither clocks nor recovery.
 const OF_PROOFS: u64 = ((1 << Situation::BeyondLimits as u32) - 1)
     | 1 << Situation::LossAfterRepair as u32

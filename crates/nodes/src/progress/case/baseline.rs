@@ -14,7 +14,7 @@ const ROUND_TRIPS: u64 = 2;
 
 /// Compares the waits of clients with those in a *baseline* run: a copy of the cluster whose slow nodes are cut off.
 pub(super) fn compare(test: &mut LivenessTest<'_, '_>, workload: Workload) -> Result<(), End> {
-    let round_trip = test.driver.state.delays.latency.round_trip();
+    let round_trip = test.driver.latency().round_trip();
     let bound = |usual| wait_beside_slow_follower(usual, round_trip);
     let clients = &mut TimedClients::start(test.driver, workload);
     // The clients before these may have paused.
@@ -34,7 +34,7 @@ pub(super) fn compare(test: &mut LivenessTest<'_, '_>, workload: Workload) -> Re
     };
     measure(test, clients, &|clients| find_excess(clients).is_some())?;
     let Some(usual) = find_excess(clients) else { return Ok(()) };
-    let waiting = test.driver.state.requests.awaited().filter(|it| it.kind == usual.kind).last();
+    let waiting = test.driver.requests().awaited().filter(|it| it.kind == usual.kind).last();
     Err(End::Failed(Failure::Delayed(Delay {
         kind: usual.kind,
         request: waiting.map(|it| it.request),
@@ -47,7 +47,7 @@ fn measure_baseline(
     baseline: &mut LivenessTest<'_, '_>,
     mut clients: TimedClients,
 ) -> Result<TimedClients, End> {
-    for node in baseline.driver.state.outage.slow() {
+    for node in baseline.driver.outage().slow() {
         baseline.driver.inject(node, NodeFault::CutOff)?;
     }
     baseline.settle_anew();
@@ -75,9 +75,9 @@ fn run_until(
     clients: &mut TimedClients,
     is_over: &dyn Fn(&LivenessTest<'_, '_>, &TimedClients) -> bool,
 ) -> Result<(), End> {
-    let last_step = test.driver.state.busy_steps + test.effort().suspect_steps;
+    let last_step = test.driver.busy_steps() + test.effort().compared_steps;
     while !is_over(test, clients) {
-        if test.has_long_timers() && test.driver.state.busy_steps > last_step {
+        if test.has_long_timers() && test.driver.busy_steps() > last_step {
             return Err(End::Unjudged(Reason::NotCompared));
         }
         let interval = test.interval();

@@ -3,11 +3,8 @@
 use super::events::await_change;
 use crate::Id;
 use crate::progress::Halt;
-use crate::progress::driver::healing::impaired;
-use crate::progress::driver::{Driver, Snapshot};
-use crate::progress::judge::convergence::{Replicas, roles};
-use crate::progress::judge::quorum::Voters;
-use crate::progress::judge::{Candidate, Circumstances};
+use crate::progress::driver::{Driver, Snapshot, impaired};
+use crate::progress::judge::{Candidate, Circumstances, Replicas, Voters, roles};
 use crate::progress::scripts::Recovery;
 use crate::world::{Simulator, World};
 use highwater_engine::collections::Set;
@@ -19,7 +16,7 @@ pub(super) fn observe(
     given_up: Set<Id>,
 ) -> Circumstances {
     let simulator = driver.simulator;
-    let out = driver.state.outage.nodes();
+    let out = driver.outage().nodes();
     let damaged = driver.world().shared.damaged();
     let mut has_quorum = !driver.world().exceeds_limits(simulator);
     let mut candidate = Candidate::Healthy;
@@ -41,10 +38,10 @@ pub(super) fn observe(
 }
 
 /// Whether all nodes are fit, one leads, and all replicas are in its ISR.
-pub(super) fn is_whole(driver: &mut Driver<'_>) -> bool {
+pub(super) fn is_whole(driver: &Driver<'_>) -> bool {
     let simulator = driver.simulator;
-    let world = &*driver.executor.world();
-    let unfit = driver.state.outage.nodes() | world.shared.down | impaired(simulator, world);
+    let world = driver.world();
+    let unfit = driver.outage().nodes() | world.shared.down | impaired(simulator, world);
     let replicas = Replicas::of(simulator, world);
     unfit.is_empty() && replicas.leader().is_some() && replicas.outside_isr().is_empty()
 }
@@ -59,24 +56,24 @@ fn is_calm(simulator: Simulator<'_>, whole: &Snapshot) -> bool {
 
 /// Only a leader shows the quorum. If there has been none, a copy of the cluster elects one.
 fn learn_quorum(driver: &mut Driver<'_>) {
-    if driver.state.quorum.is_some() || driver.simulator.log.is_none() {
+    if driver.quorum().is_some() || driver.simulator.log.is_none() {
         return;
     }
     let shown = driver.dry_run(|copy| -> Result<_, Halt> {
         copy.heal()?;
         Recovery::default().serve(copy)?;
         Voters::observe(copy);
-        Ok(copy.state.quorum)
+        Ok(copy.quorum())
     });
-    driver.state.quorum = Some(shown.flatten().unwrap_or_default());
+    driver.note_quorum(shown.flatten().unwrap_or_default());
 }
 
-fn find_candidate(driver: &mut Driver<'_>) -> Candidate {
+fn find_candidate(driver: &Driver<'_>) -> Candidate {
     let simulator = driver.simulator;
-    let world = &*driver.executor.world();
-    let out = driver.state.outage.nodes() | impaired(simulator, world);
-    let one_way = driver.state.outage.one_way();
-    let slow = driver.state.outage.slow();
+    let world = driver.world();
+    let out = driver.outage().nodes() | impaired(simulator, world);
+    let one_way = driver.outage().one_way();
+    let slow = driver.outage().slow();
     let assignment = world.assignment(simulator);
     let leader = match assignment {
         Some(assignment) => assignment.leader.map(|it| Id::new(it.index())),
@@ -95,7 +92,7 @@ fn find_candidate(driver: &mut Driver<'_>) -> Candidate {
         Some(nodes) if assignment.is_none() && !(nodes & slow).is_empty() => Candidate::Slow,
         Some(nodes) if nodes.is_subset(&out) => Candidate::Nobody,
         // The ISR may have shrunk unseen.
-        None if !driver.state.quorum.unwrap_or_default().isr.is_empty() => Candidate::Nobody,
+        None if !driver.quorum().unwrap_or_default().isr.is_empty() => Candidate::Nobody,
         _ => Candidate::Healthy,
     }
 }

@@ -1,14 +1,13 @@
 //! The events of a case, before its clients come.
 
 use super::circumstances::is_whole;
+use super::victims::{can_spare, draw_victim};
 use crate::Id;
-use crate::progress::driver::healing::bring_up;
-use crate::progress::driver::{Delays, Driver, RequestKind, Snapshot};
-use crate::progress::judge::convergence::roles;
-use crate::progress::judge::quorum::{can_spare, draw_victim};
+use crate::progress::driver::{Driver, RequestKind, Snapshot};
+use crate::progress::judge::roles;
 use crate::progress::plan::{Case, Event, NodeFault};
 use crate::progress::scripts::Recovery;
-use crate::progress::{Halt, Reason, Verdict};
+use crate::progress::{Bounds, Halt, Reason, Verdict};
 use crate::world::{Simulator, World};
 use std::cmp::Reverse;
 
@@ -34,10 +33,10 @@ pub(super) fn play(
     for event in case.events() {
         match event {
             Event::BelowMinimum => {}
-            Event::Latency(latency) => driver.state.delays = Delays::new(latency),
+            Event::Latency(latency) => driver.set_latency(latency),
             Event::Heal => driver.heal()?,
             Event::Recover => {
-                if !driver.state.outage.is_none() {
+                if !driver.outage().is_none() {
                     driver.heal()?;
                 }
                 if let Some(stall) = recovery.play(driver)? {
@@ -94,12 +93,12 @@ fn keep_faults(driver: &mut Driver<'_>) -> Result<(), Halt> {
             continue;
         };
         if can_spare(driver, node) {
-            driver.state.outage.add(node, fault);
+            driver.keep_fault(node, fault);
             cuts.retain(|it| !it.contains(&node));
         }
     }
-    bring_up(driver.executor, driver.state.outage.nodes())?;
-    let mut cut_off = driver.state.outage.each().filter(|&(_, fault)| fault == NodeFault::CutOff);
+    driver.end_other_faults()?;
+    let mut cut_off = driver.outage().each().filter(|&(_, fault)| fault == NodeFault::CutOff);
     cut_off.try_for_each(|(node, fault)| driver.inject(node, fault))
 }
 
@@ -125,12 +124,12 @@ pub(super) fn await_change<T: PartialEq>(
     observe: fn(Simulator<'_>, &World) -> Option<T>,
 ) -> Result<bool, Halt> {
     let before = observe(driver.simulator, driver.world());
-    let end = driver.now() + 3 * driver.longest_timeout();
+    let end = driver.now() + Bounds::window(driver.longest_timeout().ticks);
     let mut busy_ticks = 0;
     while driver.now() < end && busy_ticks < BUSY_TICKS_MAX {
-        let busy_steps = driver.state.busy_steps;
+        let busy_steps = driver.busy_steps();
         driver.advance(end - driver.now(), has_jitter)?;
-        if driver.state.busy_steps == busy_steps {
+        if driver.busy_steps() == busy_steps {
             continue;
         }
         busy_ticks += 1;

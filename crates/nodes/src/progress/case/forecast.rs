@@ -5,11 +5,11 @@ use super::sequential::ask_each_node;
 use crate::Id;
 use crate::progress::Stall;
 use crate::progress::clients::Streams;
-use crate::progress::driver::{Delays, Snapshot};
+use crate::progress::driver::Snapshot;
 use crate::progress::effort::Effort;
 use crate::progress::judge::Failure;
 use crate::progress::plan::Workload;
-use crate::world::{Simulator, World};
+use crate::world::Simulator;
 use std::collections::BTreeSet;
 
 /// Number of timeouts for which a report follows a wait.
@@ -19,7 +19,7 @@ const TIMEOUTS_MAX: u64 = 256;
 const MARGIN: u64 = 8;
 
 /// The ticks until the repair of some log advances, without clients. `None` if the replicas only repeat their messages.
-pub(super) fn ticks_until_repair_shows(test: &mut LivenessTest<'_, '_>) -> Option<u64> {
+pub(super) fn ticks_until_repair_shows(test: &LivenessTest<'_, '_>) -> Option<u64> {
     let began = test.healthy.now;
     let forecast = test.fork().play(|copy| {
         copy.history.settling.grant(Some(copy.healthy.bounds.settle_max));
@@ -43,10 +43,10 @@ pub(super) fn ticks_until_repair_shows(test: &mut LivenessTest<'_, '_>) -> Optio
     forecast.flatten()
 }
 
-/// The further ticks after which a stall of `responsive` ends by itself, if it does. `world` is its last state.
-pub(crate) fn ticks_until_wait_ends(
+/// The tick in which a stall of `responsive` ends by itself, if it does. `end` is its last moment.
+pub(in crate::progress) fn tick_at_which_wait_ends(
     simulator: Simulator<'_>,
-    world: &World,
+    end: &Snapshot,
     stall: Stall,
 ) -> Option<u64> {
     let Stall::Unresponsive { failure, outage, latency, workload, bounds, .. } = stall else {
@@ -56,25 +56,22 @@ pub(crate) fn ticks_until_wait_ends(
     if matches!(failure, Failure::LeavesIsr(_)) || outage.has_slow_node() {
         return None;
     }
-    let run_on = |load, latest| {
-        let mut snapshot = Snapshot::new(simulator, world.clone());
-        snapshot.state.outage = outage;
-        if let Failure::Unanswered(sent) = failure {
-            // If no leader is shown, the load must stay at this node.
-            snapshot.state.requests.writer = sent.node;
-        }
-        snapshot.state.delays = Delays::new(latency);
-        snapshot.state.budget.steps = Effort::of(&simulator).watched_steps;
+    let run_on = |load, ticks| {
+        let snapshot = end.clone().with_steps(Effort::of(&simulator).watched_steps);
         snapshot.play(simulator, |driver| {
-            await_end(&mut LivenessTest::new(driver, None), failure, load, latest)
+            driver.requests_mut().abandon();
+            let began = driver.now();
+            let test = &mut LivenessTest::new(driver, None);
+            await_end(test, failure, load, began + ticks).map(|tick| (tick, tick - began))
         })
     };
-    let ticks = run_on(None, TIMEOUTS_MAX * bounds.timeout)?;
+    let (tick, ticks) = run_on(None, TIMEOUTS_MAX * bounds.timeout)?;
     if workload.is_load() && ticks <= bounds.answer {
         // It may have ended only because the load has.
-        return run_on(Some(workload), ticks + MARGIN * u64::from(latency.ticks));
+        let (tick, _) = run_on(Some(workload), ticks + MARGIN * u64::from(latency.ticks))?;
+        return Some(tick);
     }
-    Some(ticks)
+    Some(tick)
 }
 
 /// Returns the time at which a failure has ended.
@@ -85,7 +82,10 @@ fn await_end(
     latest: u64,
 ) -> Result<u64, End> {
     let committed = test.healthy.replicas.committed_values();
-    let mut streams = load.map(|workload| Streams::start(test.driver, workload));
+    // If no leader is shown, the load must stay at the node that fails it.
+    let unanswered = if let Failure::Unanswered(sent) = failure { Some(sent.node) } else { None };
+    let first = test.driver.shown_leader().or(unanswered).unwrap_or(test.driver.leader());
+    let mut streams = load.map(|workload| Streams::start(test.driver, workload, first));
     while test.healthy.now < latest {
         if let Some(streams) = &mut streams {
             streams.send(test.driver, &test.healthy)?;
@@ -100,7 +100,7 @@ fn await_end(
                 streams.attempts().all(|it| it.served.is_some())
             }
             (_, Failure::Refused(kind), None) => {
-                test.driver.state.requests.abandon();
+                test.driver.requests_mut().abandon();
                 ask_each_node(test, kind, true).is_ok()
             }
             _ => test.healthy.require_replicas(committed, true).is_ok(),

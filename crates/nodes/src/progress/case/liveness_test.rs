@@ -2,12 +2,11 @@
 
 use super::{circumstances, forecast};
 use crate::api::log_view::final_members;
-use crate::progress::driver::{Driver, RequestKind, Snapshot};
+use crate::progress::driver::{Driver, RequestKind, Snapshot, Timeout};
 use crate::progress::effort::Effort;
-use crate::progress::judge::convergence::{Replicas, Role, given_up};
-use crate::progress::judge::quorum::Quorum;
 use crate::progress::judge::{
-    self, Bounds, Circumstances, Failure, HealthyNodes, Observation, Settling,
+    self, Bounds, Circumstances, Failure, HealthyNodes, Observation, Quorum, Replicas, Role,
+    Settling, given_up,
 };
 use crate::progress::{Halt, Reason, Verdict};
 use crate::world::Simulator;
@@ -21,8 +20,11 @@ const RESTART_ROUNDS: u64 = 8;
 /// With long timers, the number of rounds in the time for an answer. Short ones have as many ticks.
 const ROUNDS_PER_ANSWER: u64 = 64;
 
-/// The most messages that may wait for a paused node, or be in flight while a node is slow.
+/// The most messages that may wait for a paused node.
 const BACKLOG_MAX: usize = 1024;
+
+/// The most messages in flight while a node is slow. With a long latency, a whole dense load is under way at once.
+const IN_FLIGHT_MAX: usize = 3072;
 
 /// How clients end. `Ok` has the reason why they have shown less than the claim, if there is one.
 pub(super) type Played = Result<Option<Reason>, End>;
@@ -50,6 +52,8 @@ pub(super) struct LivenessTest<'t, 'r> {
     pub driver: &'t mut Driver<'r>,
     pub healthy: HealthyNodes,
     pub history: History<'t>,
+    /// The longest so far, also before the faults have ended.
+    pub longest_timeout: Timeout,
     /// The gravest reason so far why it shows less than the claim. Only a violation overrides it.
     inconclusive: Option<Reason>,
 }
@@ -84,7 +88,14 @@ impl Fork<'_> {
     ) -> Option<T> {
         let Self { simulator, snapshot, healthy, history } = self;
         snapshot.play(simulator, |driver| {
-            play(&mut LivenessTest { driver, healthy, history, inconclusive: None })
+            let longest_timeout = driver.longest_timeout();
+            play(&mut LivenessTest {
+                driver,
+                healthy,
+                history,
+                longest_timeout,
+                inconclusive: None,
+            })
         })
     }
 }
@@ -111,7 +122,8 @@ impl<'t, 'r> LivenessTest<'t, 'r> {
             given_up: Set::new(),
             next_restart: now.next_multiple_of(RESTART_ROUNDS),
         };
-        let mut test = Self { driver, healthy, history, inconclusive: None };
+        let longest_timeout = driver.longest_timeout();
+        let mut test = Self { driver, healthy, history, longest_timeout, inconclusive: None };
         test.observe();
         test
     }
@@ -132,11 +144,11 @@ impl<'t, 'r> LivenessTest<'t, 'r> {
         self.history.settling = Settling::new(self.healthy.now, entries);
     }
 
-    pub fn note_inconclusive(&mut self, reason: Option<Reason>) {
-        self.inconclusive = self.inconclusive.max(reason);
+    pub fn note_inconclusive(&mut self, reason: Reason) {
+        self.inconclusive = self.inconclusive.max(Some(reason));
     }
 
-    pub fn fork(&mut self) -> Fork<'t> {
+    pub fn fork(&self) -> Fork<'t> {
         Fork {
             simulator: self.driver.simulator,
             snapshot: self.driver.snapshot(),
@@ -174,16 +186,15 @@ impl<'t, 'r> LivenessTest<'t, 'r> {
         Effort::of(&self.driver.simulator)
     }
 
-    /// Whether clients that send in every tick would cost too much.
+    /// Whether clients that try again at once would cost too much.
     pub fn has_long_timers(&self) -> bool {
-        self.healthy.bounds.window > self.effort().dense_window
+        self.healthy.bounds.window > self.effort().hasty_window
     }
 
     /// The number of ticks in a *round*, which is the unit of the clients' pauses.
     pub fn interval(&self) -> u64 {
-        let Bounds { answer, timeout, .. } = self.healthy.bounds;
         if self.has_long_timers() {
-            (answer.min(4 * timeout) / ROUNDS_PER_ANSWER).max(1)
+            (self.healthy.bounds.usual_answer() / ROUNDS_PER_ANSWER).max(1)
         } else {
             1
         }
@@ -191,6 +202,13 @@ impl<'t, 'r> LivenessTest<'t, 'r> {
 
     pub fn is_settled(&self) -> bool {
         self.history.settling.is_over(&self.healthy)
+    }
+
+    pub fn await_settling(&mut self) -> Result<(), End> {
+        while !self.is_settled() {
+            self.tick()?;
+        }
+        Ok(())
     }
 
     /// Passes a tick, or up to a round of idle time.
@@ -205,7 +223,7 @@ impl<'t, 'r> LivenessTest<'t, 'r> {
             self.history.next_restart = before + RESTART_ROUNDS * self.interval();
             self.driver.supervise()?;
         }
-        let served_at = self.driver.state.requests.served_at;
+        let served_at = self.driver.requests().served_at();
         let is_serving = served_at.is_some_and(|it| before < it + self.healthy.bounds.timeout);
         let is_electing = self.healthy.replicas.leader().is_none() && !is_serving;
         self.driver.advance(most, is_electing)?;
@@ -222,12 +240,12 @@ impl<'t, 'r> LivenessTest<'t, 'r> {
     }
 
     /// The reason why the test cannot go on, if there is one.
-    fn find_obstacle(&mut self) -> Option<Reason> {
+    fn find_obstacle(&self) -> Option<Reason> {
         let in_flight = self.driver.world().shared.wire.len();
         if in_flight > BACKLOG_MAX && in_flight > self.driver.deliverable() + BACKLOG_MAX {
             return Some(Reason::Backlog);
         }
-        let outage = self.driver.state.outage;
+        let outage = self.driver.outage();
         if !outage.has_slow_node() {
             return None;
         }
@@ -235,23 +253,25 @@ impl<'t, 'r> LivenessTest<'t, 'r> {
         if self.driver.shown_leader().is_some_and(|it| outage.slow().contains(&it)) {
             return Some(Reason::SlowLeader);
         }
-        (in_flight > BACKLOG_MAX).then_some(Reason::NotCompared)
+        (in_flight > IN_FLIGHT_MAX).then_some(Reason::NotCompared)
     }
 
     fn observe(&mut self) {
-        let Self { driver, healthy, history, .. } = self;
+        let Self { driver, healthy, history, longest_timeout, .. } = self;
         let simulator = driver.simulator;
-        let timeout = driver.longest_timeout().max(healthy.bounds.timeout);
+        let present = driver.longest_timeout();
+        *longest_timeout = longest_timeout.max(present);
+        let timeout = present.ticks.max(healthy.bounds.timeout);
         let entries = history.settling.entries as u64;
         healthy.now = driver.now();
         healthy.bounds = Bounds::new(simulator.response_bounds, timeout, entries);
-        if driver.state.outage.has_slow_node() && simulator.response_bounds.is_none() {
+        if driver.outage().has_slow_node() && simulator.response_bounds.is_none() {
             healthy.bounds = healthy.bounds.beside_slow_follower();
         }
 
-        let world = &*driver.executor.world();
+        let world = driver.world();
         history.given_up.extend(given_up(world));
-        let out = driver.state.outage.nodes() | given_up(world);
+        let out = driver.outage().nodes() | given_up(world);
         let logs = Id::all(simulator.nodes).filter_map(|it| Some((it, world.log(simulator, it)?)));
         let logs: Vec<_> = logs.collect();
         let members = final_members(logs.iter().map(|(_, log)| log));
@@ -261,19 +281,15 @@ impl<'t, 'r> LivenessTest<'t, 'r> {
         healthy.serving = Id::all(simulator.nodes).filter(serves).collect();
         healthy.replicas = Replicas::among(simulator, logs.into_iter()).without(out);
 
-        if let Some((_, leader)) = healthy.replicas.leader() {
-            driver.state.quorum = Some(Quorum::of(leader));
-        }
         let roles = (healthy.replicas.roles(), world.assignment(simulator));
         if roles != history.roles {
             history.roles = roles;
             history.changed_at = healthy.now;
         }
-        for sent in &mut driver.state.requests.open {
-            if !healthy.serving.contains(&sent.node) {
-                sent.client = None;
-            }
+        if let Some((_, leader)) = healthy.replicas.leader() {
+            driver.note_quorum(Quorum::of(leader));
         }
+        driver.requests_mut().abandon_except_at(healthy.serving);
     }
 
     /// Waits without new requests until `require` holds: at most for the time of an answer, once the nodes have settled.

@@ -1,55 +1,82 @@
-//! How often sustained clients send, and for how long.
+//! Sustained clients, and the window in which they are judged.
 
 use super::liveness_test::{End, LivenessTest};
 use crate::progress::Reason;
-use crate::progress::clients::{Saturation, Streams};
-use crate::progress::effort::{ROUNDS_MAX, THIN_ROUNDS};
-use crate::progress::judge::Window;
+use crate::progress::clients::{Saturation, Streams, Thinning};
+use crate::progress::effort::{DENSE_TICKS_MAX, ROUNDS_MAX};
+use crate::progress::judge::{Failure, Window};
+use crate::progress::plan::Workload;
 
-/// The ticks after its first success in which a thin load is dense, so that requests overlap.
-const BURST_TICKS: u64 = 48;
+/// If the timers are too long for a dense load, each attempt is dense for these ticks, and then thin.
+const BRIEF_TICKS: u64 = 256;
 
-/// With short timers, a load is dense. Otherwise a [rehearsal](super::rehearsal) chooses.
-#[derive(Clone, Copy, PartialEq, Eq, Default)]
-pub(super) enum Plan {
-    /// Dense, until a long timer appears.
-    #[default]
-    Unchosen,
-    /// In every tick.
-    Dense,
-    /// A few times in each timeout. That tests the claim only after a good rehearsal.
-    Thin { is_rehearsed: bool },
-    /// As densely as the effort allows, to confirm a stall. If the stall needs no earlier load, the core settles first.
-    Suspect { settles_first: bool },
-}
-
-#[derive(Default)]
 pub(super) struct Load {
-    pub plan: Plan,
+    pub workload: Workload,
     /// Whether the clients send at most once in a round trip.
     pub is_gentle: bool,
     saturation: Saturation,
     /// The last time at which a replica has trailed.
     trailed_at: Option<u64>,
+    /// The ticks from the last round of requests to the next one, and the time of that.
+    interval: u64,
     next_round: u64,
-    first_success: Option<u64>,
-    /// The time up to which the clients of each kind have been served.
-    served: Option<u64>,
-    cost: Cost,
-}
-
-/// What a load has cost since its last beginning. Rounds in which all requests are refused cost little.
-#[derive(Default)]
-struct Cost {
-    first_step: u32,
+    /// The rounds since [`Load::begin`]. Those in which all requests are refused cost little.
     accepted_rounds: u64,
-    served_rounds: u64,
     paused_rounds: u64,
 }
 
+/// New clients, and their window.
+pub(super) struct Attempt {
+    streams: Streams,
+    pub window: Window,
+    pub thinning: Thinning,
+    began: u64,
+    pub first_step: u32,
+}
+
+/// Whether clients can send in every tick of a whole window. A write may set a longer timer, so ask again and again.
+pub(super) const fn can_be_dense(test: &LivenessTest<'_, '_>) -> bool {
+    test.healthy.bounds.window <= DENSE_TICKS_MAX
+}
+
+impl Attempt {
+    pub fn start(test: &mut LivenessTest<'_, '_>, workload: Workload) -> Self {
+        Self {
+            streams: Streams::start(test.driver, workload, test.driver.leader()),
+            window: Window::new(test.healthy.now, test.is_settled()),
+            thinning: Thinning::default(),
+            began: test.healthy.now,
+            first_step: test.driver.busy_steps(),
+        }
+    }
+
+    pub const fn is_thin(&self, test: &LivenessTest<'_, '_>) -> bool {
+        !can_be_dense(test) && test.healthy.now >= self.began + BRIEF_TICKS
+    }
+
+    /// As [`Window::judge`].
+    pub fn judge(&mut self, test: &LivenessTest<'_, '_>) -> Result<bool, Failure> {
+        self.window.judge(&test.healthy, test.driver.requests(), self.streams.attempts())
+    }
+}
+
 impl Load {
-    pub fn new(plan: Plan) -> Self {
-        Self { plan, ..Self::default() }
+    pub fn new(workload: Workload) -> Self {
+        Self {
+            workload,
+            is_gentle: false,
+            saturation: Saturation::default(),
+            trailed_at: None,
+            interval: 1,
+            next_round: 0,
+            accepted_rounds: 0,
+            paused_rounds: 0,
+        }
+    }
+
+    /// The same clients after a long pause.
+    pub fn anew(&self) -> Self {
+        Self { is_gentle: self.is_gentle, ..Self::new(self.workload) }
     }
 
     /// Other clients have written meanwhile. Their entries must not look like one large batch.
@@ -57,108 +84,81 @@ impl Load {
         self.saturation = Saturation::default();
     }
 
-    pub fn begin(&mut self, test: &LivenessTest<'_, '_>) {
-        self.cost = Cost { first_step: test.driver.state.busy_steps, ..Cost::default() };
-    }
-
-    /// The ticks between two rounds of requests.
-    fn interval(&self, test: &LivenessTest<'_, '_>) -> u64 {
-        self.planned_interval(test).max(self.densest_interval(test))
-    }
-
-    fn densest_interval(&self, test: &LivenessTest<'_, '_>) -> u64 {
-        if self.is_gentle { test.driver.state.delays.latency.round_trip() } else { 1 }
-    }
-
-    /// Whether the clients send less often than they could, to save effort.
-    fn is_sparse(&self, test: &LivenessTest<'_, '_>) -> bool {
-        self.planned_interval(test) > self.densest_interval(test)
-    }
-
-    fn planned_interval(&self, test: &LivenessTest<'_, '_>) -> u64 {
-        let bounds = test.healthy.bounds;
-        let is_burst = self.first_success.is_some_and(|it| test.healthy.now < it + BURST_TICKS);
-        match self.plan {
-            Plan::Unchosen | Plan::Dense => 1,
-            Plan::Thin { .. } if is_burst => 1,
-            Plan::Thin { .. } => bounds.window.div_ceil(THIN_ROUNDS),
-            Plan::Suspect { settles_first } => {
-                let length = bounds.answer + if settles_first { 0 } else { bounds.settle };
-                length.div_ceil(test.effort().suspect_rounds).max(1)
-            }
-        }
+    pub const fn begin(&mut self) {
+        self.accepted_rounds = 0;
+        self.paused_rounds = 0;
     }
 
     /// With a latency, the clients pause too late for a trailing replica: a round trip of their writes is waiting by then.
     pub fn may_have_overloaded(&self, test: &LivenessTest<'_, '_>) -> bool {
         let is_recent = |time| test.healthy.now <= time + test.healthy.bounds.answer;
-        test.driver.state.delays.latency.ticks > 1 && self.trailed_at.is_some_and(is_recent)
+        test.driver.latency().ticks > 1 && self.trailed_at.is_some_and(is_recent)
     }
 
-    /// What a whole window of good service leaves open.
-    pub fn inconclusive(&self, test: &LivenessTest<'_, '_>) -> Option<Reason> {
-        match self.plan {
-            Plan::Thin { is_rehearsed: false } => Some(Reason::LongWindow),
-            Plan::Suspect { .. } if self.is_sparse(test) => Some(Reason::SuspectedStall),
-            _ => None,
-        }
+    /// Whether it has sent as much as the longest dense load.
+    pub const fn is_costly(&self) -> bool {
+        self.accepted_rounds >= DENSE_TICKS_MAX
     }
 
     /// The limit that it has reached, if it has.
-    pub fn limit(&self, test: &LivenessTest<'_, '_>) -> Option<Reason> {
-        let Cost { first_step, accepted_rounds, served_rounds, paused_rounds } = self.cost;
-        let effort = test.effort();
-        if let Plan::Suspect { .. } = self.plan {
-            // Such a load is unlikely to show the stall, and cannot refute it.
-            let is_futile = self.is_sparse(test) && served_rounds > effort.dense_window;
-            if is_futile || test.driver.state.busy_steps - first_step > effort.suspect_steps {
-                return Some(Reason::SuspectedStall);
-            }
+    pub const fn limit(&self) -> Option<Reason> {
+        if self.accepted_rounds >= ROUNDS_MAX {
+            Some(Reason::SuspectedStall)
+        } else if self.paused_rounds >= ROUNDS_MAX {
+            Some(Reason::Saturated)
+        } else {
+            None
         }
-        if accepted_rounds >= ROUNDS_MAX {
-            return Some(Reason::SuspectedStall);
-        }
-        (paused_rounds >= ROUNDS_MAX).then_some(Reason::Saturated)
     }
 
     /// Sends a round of requests if one is due, and lets time pass.
     pub fn tick(
         &mut self,
         test: &mut LivenessTest<'_, '_>,
-        streams: &mut Streams,
-        window: &mut Window,
+        attempt: &mut Attempt,
     ) -> Result<(), End> {
         let now = test.healthy.now;
-        let interval = self.interval(test);
         let writes = test.driver.world().shared.clients.writes.into();
-        self.saturation.observe(&test.healthy, writes, &test.driver.state.delays);
+        self.saturation.observe(&test.healthy, writes, test.driver.delays());
         if self.saturation.is_saturated() {
             self.trailed_at = Some(now);
         }
         if now >= self.next_round {
-            self.next_round = now + interval;
-            if self.saturation.is_saturated() {
-                self.cost.paused_rounds += 1;
-                window.postpone(interval);
-                streams.postpone(interval, &mut test.driver.state.requests, now);
-            } else {
-                streams.send(test.driver, &test.healthy)?;
-                let requests = &test.driver.state.requests;
-                let is_open = requests.open.last().is_some_and(|it| it.at == now);
-                self.cost.accepted_rounds += u64::from(is_open || requests.served_at == Some(now));
-            }
+            self.play_round(test, attempt)?;
         }
         test.advance(self.next_round - now)?;
-        streams.take_answers(test.driver, &test.healthy, interval);
-        let served = streams.attempts().map(|it| it.served).min().flatten();
-        if served > self.served {
-            self.served = served;
-            self.cost.served_rounds += 1;
-            if self.first_success.is_none() {
-                self.first_success = Some(test.healthy.now);
-                self.next_round = test.healthy.now;
-            }
+        attempt.streams.take_answers(test.driver, &test.healthy, self.interval);
+        Ok(())
+    }
+
+    fn play_round(
+        &mut self,
+        test: &mut LivenessTest<'_, '_>,
+        attempt: &mut Attempt,
+    ) -> Result<(), End> {
+        let now = test.healthy.now;
+        self.interval = if self.is_gentle { test.driver.latency().round_trip() } else { 1 };
+        if attempt.is_thin(test) {
+            let thin = attempt.thinning.next_interval(test.healthy.bounds.answer, test.effort());
+            self.interval = self.interval.max(thin);
         }
+        self.next_round = now + self.interval;
+
+        let Attempt { streams, window, thinning, .. } = attempt;
+        if self.saturation.is_saturated() {
+            self.paused_rounds += 1;
+            window.postpone(self.interval);
+            streams.postpone(self.interval, test.driver.requests_mut(), now);
+            return Ok(());
+        }
+        if can_be_dense(test) {
+            streams.send(test.driver, &test.healthy)?;
+        } else {
+            thinning.watch(test.driver, |driver| streams.send(driver, &test.healthy))?;
+        }
+        let requests = test.driver.requests();
+        let is_open = requests.open().last().is_some_and(|it| it.at == now);
+        self.accepted_rounds += u64::from(is_open || requests.served_at() == Some(now));
         Ok(())
     }
 }

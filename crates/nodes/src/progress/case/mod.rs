@@ -6,15 +6,15 @@ mod events;
 mod forecast;
 mod liveness_test;
 mod load;
-mod rehearsal;
 mod sequential;
-mod short_timers;
 mod sustained;
+mod victims;
 
-pub(crate) use forecast::ticks_until_wait_ends;
+pub(super) use forecast::tick_at_which_wait_ends;
+pub(super) use victims::draw_victim;
 
 use super::driver::{Driver, Outage};
-use super::judge::stall::Wait;
+use super::judge::Wait;
 use super::scripts::Recovery;
 use super::{Halt, Stall, Verdict};
 use crate::progress::plan::{Case, Event, Workload};
@@ -28,11 +28,12 @@ pub(super) fn play(
     recovery: &mut Recovery,
     case: Case,
 ) -> Result<(Verdict, Outage), Halt> {
+    driver.require_short_timeout(case.latency())?;
     let whole = match events::play(driver, recovery, case)? {
         Prelude::Ready(whole) => whole,
         Prelude::Ended(verdict) => return Ok((verdict, Outage::default())),
     };
-    let outage = driver.state.outage;
+    let outage = driver.outage();
     let workload = case.workload;
     let has_requests =
         workload != Workload::NoClients || driver.world().shared.clients.taken().next().is_some();
@@ -43,15 +44,16 @@ pub(super) fn play(
     let mut test = LivenessTest::new(driver, whole.as_deref());
     let verdict = test.judge(|test| match workload {
         Workload::NoClients => Ok(None),
-        _ if workload.is_load() => sustained::play(test, workload, None),
+        _ if workload.is_load() => sustained::play(test, workload),
         _ => sequential::play(test, workload),
     })?;
+    recovery.timeout = Some(test.longest_timeout);
     let verdict = match verdict {
         Verdict::Held => Verdict::Held,
         Verdict::NotJudged(reason) => Verdict::NotJudged(reason),
         Verdict::Violated(failure) => {
             let bounds = test.healthy.bounds;
-            let outage = driver.state.outage;
+            let outage = driver.outage();
             let wait = Wait::of(driver.simulator, driver.world(), outage.nodes());
             let latency = case.latency();
             let stall = Stall::Unresponsive { failure, outage, latency, workload, bounds, wait };

@@ -2,7 +2,7 @@
 
 use super::liveness_test::{End, LivenessTest, Played};
 use crate::progress::clients::{Client, kinds};
-use crate::progress::driver::RequestKind;
+use crate::progress::driver::{RequestKind, Sent};
 use crate::progress::judge::Failure;
 use crate::progress::plan::Workload;
 use std::mem::discriminant;
@@ -40,11 +40,11 @@ fn check_exemption(test: &mut LivenessTest<'_, '_>) -> Played {
 
 /// Waits until the roles have stayed for two timeouts, so that the nodes seem to have settled.
 fn await_calm(test: &mut LivenessTest<'_, '_>) -> Result<(), End> {
-    let last_step = test.driver.state.busy_steps + test.effort().watched_steps / 4;
+    let last_step = test.driver.busy_steps() + test.effort().watched_steps / 4;
     while !test.is_settled()
         && test.healthy.now < test.history.changed_at + 2 * test.healthy.bounds.timeout
     {
-        if test.has_long_timers() && test.driver.state.busy_steps > last_step {
+        if test.has_long_timers() && test.driver.busy_steps() > last_step {
             break;
         }
         test.tick()?;
@@ -53,9 +53,7 @@ fn await_calm(test: &mut LivenessTest<'_, '_>) -> Result<(), End> {
 }
 
 fn ask_when_settled(test: &mut LivenessTest<'_, '_>, workload: Workload) -> Played {
-    while !test.is_settled() {
-        test.tick()?;
-    }
+    test.await_settling()?;
     let exemption = ask(test, workload)?;
     if let Some(reason) = check_exemption(test)? {
         return Ok(Some(reason));
@@ -74,7 +72,7 @@ fn ask_when_settled(test: &mut LivenessTest<'_, '_>, workload: Workload) -> Play
 fn ask(test: &mut LivenessTest<'_, '_>, workload: Workload) -> Played {
     let exemption = check_exemption(test)?;
     let must_serve = exemption.is_none();
-    test.driver.state.requests.abandon();
+    test.driver.requests_mut().abandon();
     if workload == Workload::Idle {
         if must_serve {
             await_replicas(test)?;
@@ -111,16 +109,15 @@ pub(super) fn ask_each_node(
         if test.healthy.serving.contains(&client.node) {
             test.driver.send(kind, client.node, Some(0))?;
         }
-        while test.driver.state.requests.awaited().next().is_some() {
-            test.healthy
-                .require_answers(&test.driver.state.requests, test.healthy.bounds.answer)?;
+        while test.driver.requests().awaited().next().is_some() {
+            test.healthy.require_answers(test.driver.requests(), test.healthy.bounds.answer)?;
             test.tick()?;
         }
-        if let Some((_, true)) = test.driver.state.requests.answered.pop() {
+        if test.driver.requests_mut().take_answers().iter().any(Sent::is_served) {
             must_serve = false;
         }
         let interval = if must_serve { test.interval() } else { 1 };
-        client.back_off(&test.healthy, interval, &mut test.driver.state.dice);
+        client.back_off(&test.healthy, interval, test.driver.dice());
         if must_serve {
             test.healthy.require_success(client.attempts)?;
         }

@@ -1,33 +1,26 @@
 //! A liveness test under load, from the last fault on. The load goes on while the faulty nodes return.
+//!
+//! Only a dense load can hold. Beside longer timers, a load ends as soon as it is served, and counts as not tested.
+//! Until then it goes on with fewer requests, because a stall that outlasts the bounds is a violation at any rate.
 
 use super::liveness_test::{End, LivenessTest, Played};
-use super::load::{Load, Plan};
-use super::{baseline, rehearsal, sequential};
+use super::load::{Attempt, Load, can_be_dense};
+use super::{baseline, sequential};
 use crate::progress::Reason;
-use crate::progress::clients::Streams;
-use crate::progress::judge::Window;
-use crate::progress::plan::Workload;
+use crate::progress::plan::{Revision, Workload};
 
-/// Only a rehearsal gives a plan. Otherwise the load is dense until a long timer appears.
-pub(super) fn play(
-    test: &mut LivenessTest<'_, '_>,
-    workload: Workload,
-    plan: Option<Plan>,
-) -> Played {
-    let is_rehearsal = plan.is_some();
-    let mut load = Load::new(plan.unwrap_or_default());
+pub(super) fn play(test: &mut LivenessTest<'_, '_>, workload: Workload) -> Played {
+    let load = &mut Load::new(workload);
     loop {
-        match serve(test, workload, &mut load)? {
-            Ending::NeedsPlan => load.plan = rehearsal::plan(test, workload),
-            Ending::Served { is_cut_short } => {
-                let inconclusive =
-                    if is_cut_short { Some(Reason::LongWindow) } else { load.inconclusive(test) };
-                test.note_inconclusive(inconclusive);
-                if test.driver.state.outage.is_none() {
+        match serve(test, load)? {
+            Ending::Served => {
+                if !can_be_dense(test) {
+                    test.note_inconclusive(Reason::LongWindow);
+                }
+                if test.driver.outage().is_none() {
                     return Ok(None);
                 }
-                // The comparison takes longer than a window.
-                if test.driver.state.outage.has_slow_node() && !is_rehearsal && !is_cut_short {
+                if test.driver.outage().has_slow_node() {
                     baseline::compare(test, workload)?;
                     load.resume();
                 }
@@ -40,13 +33,6 @@ pub(super) fn play(
                 }
                 load.is_gentle = true;
             }
-            // A thin load may still show a stall that needs no dense one.
-            Ending::GivenUp(Reason::SuspectedStall)
-                if matches!(load.plan, Plan::Suspect { .. }) =>
-            {
-                test.note_inconclusive(Some(Reason::SuspectedStall));
-                load.plan = Plan::Thin { is_rehearsed: false };
-            }
             Ending::GivenUp(reason) => return give_up(test, workload, reason),
         }
     }
@@ -54,79 +40,82 @@ pub(super) fn play(
 
 /// A sequential client costs little, and may still show a violation.
 fn give_up(test: &mut LivenessTest<'_, '_>, workload: Workload, reason: Reason) -> Played {
-    test.note_inconclusive(Some(reason));
+    test.note_inconclusive(reason);
     sequential::play(test, workload)
 }
 
 enum Ending {
-    NeedsPlan,
-    Served {
-        is_cut_short: bool,
-    },
+    Served,
     /// Service has failed, but the clients may be to blame.
     Overloaded,
     GivenUp(Reason),
 }
 
 /// Keeps up the load until a window of service has been good.
-fn serve(
-    test: &mut LivenessTest<'_, '_>,
-    workload: Workload,
-    load: &mut Load,
-) -> Result<Ending, End> {
-    load.begin(test);
-    if load.plan == (Plan::Suspect { settles_first: true }) {
-        while !test.is_settled() && load.limit(test).is_none() {
-            test.tick()?;
-        }
-    }
-    let mut attempt = Attempt::start(test, workload);
+fn serve(test: &mut LivenessTest<'_, '_>, load: &mut Load) -> Result<Ending, End> {
+    // Such a finding may stall only when a long timer fires, so its load gets more time.
+    let is_earlier_finding = test.driver.simulator.revision == Revision::First;
+    let watched_steps = test.effort().watched_steps;
+    let first_step = test.driver.busy_steps();
+    let mut has_looked_ahead = false;
+    load.begin();
+    let mut attempt = Attempt::start(test, load.workload);
     loop {
-        if load.plan == Plan::Unchosen && test.has_long_timers() {
-            return Ok(Ending::NeedsPlan);
-        }
-        if let Some(reason) = load.limit(test) {
+        if let Some(reason) = load.limit() {
             return Ok(Ending::GivenUp(reason));
         }
-        let Attempt { streams, window, last_step } = &mut attempt;
-        load.tick(test, streams, window)?;
-        if matches!(load.plan, Plan::Thin { .. }) && test.driver.state.busy_steps > *last_step {
-            window.cut_short(test.healthy.now);
+        if is_earlier_finding && !can_be_dense(test) && !attempt.window.is_final {
+            return serve_when_settled(test, load);
         }
-        match window.judge(&test.healthy, &test.driver.state.requests, streams.attempts()) {
-            Ok(true) => return Ok(Ending::Served { is_cut_short: window.cut_at.is_some() }),
+        load.tick(test, &mut attempt)?;
+        let is_watched =
+            is_earlier_finding && test.driver.busy_steps() < attempt.first_step + watched_steps;
+        if attempt.is_thin(test) && !is_watched {
+            attempt.window.cut_short(test.healthy.now);
+        }
+        let is_final = attempt.window.is_final;
+        match attempt.judge(test) {
+            Ok(true) if attempt.thinning.has_relieved() && !is_earlier_finding => {
+                return Ok(Ending::GivenUp(Reason::SuspectedStall));
+            }
+            Ok(true) => return Ok(Ending::Served),
             Ok(false) => {
                 let has_changed = test.history.changed_at == test.healthy.now;
-                if !window.is_final && (test.is_settled() || has_changed) {
-                    attempt = Attempt::start(test, workload);
+                if !is_final && (test.is_settled() || has_changed) {
+                    attempt = Attempt::start(test, load.workload);
                 }
             }
-            Err(_) if window.is_final && load.may_have_overloaded(test) => {
-                return Ok(Ending::Overloaded);
+            Err(_) if is_final && load.may_have_overloaded(test) => return Ok(Ending::Overloaded),
+            Err(failure) if is_final => return Err(failure.into()),
+            Err(_) => {
+                if let Some(reason) = test.find_exemption() {
+                    return Ok(Ending::GivenUp(reason));
+                }
+                if !can_be_dense(test) && load.is_costly() {
+                    // The rest takes about three times as many steps as the load so far.
+                    if test.driver.busy_steps() - first_step > watched_steps / 2 {
+                        return Ok(Ending::GivenUp(Reason::SuspectedStall));
+                    }
+                    return serve_when_settled(test, load);
+                }
+                // A pause can cure a stall, so a load that can hold pauses only if it fails all the same.
+                if can_be_dense(test) && test.has_long_timers() && !has_looked_ahead {
+                    has_looked_ahead = true;
+                    let ending =
+                        test.fork().play(|copy| Ok(serve_when_settled(copy, &mut load.anew())));
+                    if let Some(Err(End::Failed(_))) = ending {
+                        return serve_when_settled(test, load);
+                    }
+                }
+                attempt = Attempt::start(test, load.workload);
             }
-            Err(failure) if window.is_final => return Err(failure.into()),
-            Err(_) => match test.find_exemption() {
-                Some(reason) => return Ok(Ending::GivenUp(reason)),
-                None => attempt = Attempt::start(test, workload),
-            },
         }
     }
 }
 
-/// New clients, and the window in which they are judged.
-struct Attempt {
-    streams: Streams,
-    window: Window,
-    /// A thin load is followed up to this step.
-    last_step: u32,
-}
-
-impl Attempt {
-    fn start(test: &mut LivenessTest<'_, '_>, workload: Workload) -> Self {
-        Self {
-            streams: Streams::start(test.driver, workload),
-            window: Window::new(test.healthy.now, test.is_settled()),
-            last_step: test.driver.state.busy_steps + test.effort().watched_steps,
-        }
-    }
+/// No failure counts before the nodes have settled, so the clients can save their effort until then.
+fn serve_when_settled(test: &mut LivenessTest<'_, '_>, load: &mut Load) -> Result<Ending, End> {
+    test.await_settling()?;
+    *load = load.anew();
+    serve(test, load)
 }

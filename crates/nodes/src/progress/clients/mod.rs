@@ -2,10 +2,12 @@
 
 mod saturation;
 mod streams;
+mod thinning;
 mod timed;
 
 pub(super) use saturation::Saturation;
 pub(super) use streams::Streams;
+pub(super) use thinning::Thinning;
 pub(super) use timed::TimedClients;
 
 use super::driver::RequestKind;

@@ -1,6 +1,7 @@
 //! Clients that keep sending.
 
 use super::{Client, kinds};
+use crate::Id;
 use crate::progress::Halt;
 use crate::progress::driver::{Driver, RequestKind, Requests};
 use crate::progress::judge::{Attempts, HealthyNodes};
@@ -28,13 +29,12 @@ struct Stream {
 }
 
 impl Streams {
-    /// Earlier clients give up on their requests.
-    pub fn start(driver: &mut Driver<'_>, workload: Workload) -> Self {
-        driver.state.requests.abandon();
-        let leader = driver.leader();
+    /// They ask `first` first. Earlier clients give up on their requests.
+    pub fn start(driver: &mut Driver<'_>, workload: Workload, first: Id) -> Self {
+        driver.requests_mut().abandon();
         let kinds = kinds(&driver.simulator, workload);
         let stream =
-            |&kind| Stream { client: Client::new(kind, leader, driver.now()), fastest: None };
+            |&kind| Stream { client: Client::new(kind, first, driver.now()), fastest: None };
         let streams = kinds.iter().filter(|it| it.level.is_none()).map(stream).collect();
         Self { workload, kinds, streams }
     }
@@ -60,12 +60,11 @@ impl Streams {
     /// The number of requests that a stream sends in this round.
     fn room(&self, number: usize, driver: &Driver<'_>, healthy: &HealthyNodes) -> usize {
         let Stream { client, fastest } = &self.streams[number];
-        let mut open = driver.state.requests.open.iter().filter(|it| it.client == Some(number));
+        let mut open = driver.requests().open().iter().filter(|it| it.client == Some(number));
         if self.workload == Workload::Busy {
             return BUSY_CLIENTS.saturating_sub(open.count());
         }
-        let usual =
-            fastest.unwrap_or(healthy.bounds.timeout / 4) + driver.state.delays.latency.jitter();
+        let usual = fastest.unwrap_or(healthy.bounds.timeout / 4) + driver.latency().jitter();
         // A queue that moves, but grows, shows that the protocol is at its capacity.
         let is_queued = open.next().is_some_and(|oldest| {
             oldest.waits_since > oldest.at
@@ -76,13 +75,13 @@ impl Streams {
     }
 
     fn probe(&self, driver: &mut Driver<'_>, healthy: &HealthyNodes) -> Result<(), Halt> {
-        let is_free = driver.state.requests.awaited().all(|it| it.client != Some(PROBE));
-        if is_free && driver.state.dice.chance(1, PROBE_ROUNDS) {
-            let index = driver.state.dice.below(healthy.serving.len() as u32) as usize;
+        let is_free = driver.requests().awaited().all(|it| it.client != Some(PROBE));
+        if is_free && driver.dice().chance(1, PROBE_ROUNDS) {
+            let index = driver.dice().below(healthy.serving.len() as u32) as usize;
             if let Some(node) =
                 healthy.serving.iter().nth(index).filter(|&it| driver.world().runs(it))
             {
-                let kind = driver.state.dice.pick(&self.kinds);
+                let kind = driver.dice().pick(&self.kinds);
                 driver.send(kind, node, Some(PROBE))?;
             }
         }
@@ -91,26 +90,24 @@ impl Streams {
 
     /// Does not count these ticks, in which the clients pause.
     pub fn postpone(&mut self, ticks: u64, requests: &mut Requests, now: u64) {
-        for sent in &mut requests.open {
-            sent.waits_since = now.min(sent.waits_since + ticks);
-        }
+        requests.postpone(ticks, now);
         for stream in &mut self.streams {
             stream.client.attempts.since += ticks;
         }
     }
 
     pub fn take_answers(&mut self, driver: &mut Driver<'_>, healthy: &HealthyNodes, interval: u64) {
-        for (sent, serves) in std::mem::take(&mut driver.state.requests.answered) {
+        for sent in driver.requests_mut().take_answers() {
             let stream = self.streams.iter_mut().find(|it| it.client.attempts.kind == sent.kind);
             let Some(Stream { client, fastest }) = stream else { continue };
-            if serves {
+            if sent.is_served() {
                 client.note_success(sent.at, healthy.now);
                 if sent.client != Some(PROBE) {
                     client.node = sent.node;
                 }
                 *fastest = Some(fastest.unwrap_or(u64::MAX).min(healthy.now - sent.at));
             } else if sent.node == client.node && healthy.now >= client.resumes_at {
-                client.back_off(healthy, interval, &mut driver.state.dice);
+                client.back_off(healthy, interval, driver.dice());
             }
         }
         for Stream { client, .. } in &mut self.streams {

@@ -36,7 +36,7 @@ impl Waits {
 impl TimedClients {
     /// Earlier clients give up on their requests.
     pub fn start(driver: &mut Driver<'_>, workload: Workload) -> Self {
-        driver.state.requests.abandon();
+        driver.requests_mut().abandon();
         let leader = driver.leader();
         let strong = kinds(&driver.simulator, workload).into_iter().filter(|it| it.level.is_none());
         let timed = |kind| Timed {
@@ -61,8 +61,7 @@ impl TimedClients {
 
     pub fn send(&mut self, driver: &mut Driver<'_>, healthy: &HealthyNodes) -> Result<(), Halt> {
         for (number, Timed { client, waits_since, .. }) in self.0.iter_mut().enumerate() {
-            let last =
-                driver.state.requests.awaited().filter(|it| it.client == Some(number)).last();
+            let last = driver.requests().awaited().filter(|it| it.client == Some(number)).last();
             // A lost request must not make a pause.
             let is_waiting = last.is_some_and(|it| healthy.now < it.at + healthy.bounds.window);
             if is_waiting || healthy.now < client.resumes_at {
@@ -81,10 +80,10 @@ impl TimedClients {
 
     /// With long timers, a client rests for less than `pace` ticks after a success. No slow node catches up in that time.
     pub fn take_answers(&mut self, driver: &mut Driver<'_>, healthy: &HealthyNodes, interval: u64) {
-        let dice = &mut driver.state.dice;
-        for (sent, serves) in std::mem::take(&mut driver.state.requests.answered) {
+        for sent in driver.requests_mut().take_answers() {
+            let dice = driver.dice();
             let Some(timed) = sent.client.and_then(|it| self.0.get_mut(it)) else { continue };
-            if !serves {
+            if !sent.is_served() {
                 timed.client.back_off(healthy, interval, dice);
             } else if let Some(since) = timed.waits_since.take() {
                 let wait = (healthy.now - since).max(1);

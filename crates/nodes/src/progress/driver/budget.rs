@@ -19,7 +19,7 @@ const KINDS_MAX: usize = 3;
 
 /// What is left of the budget.
 #[derive(Clone, Copy)]
-pub(in crate::progress) struct Budget {
+pub(super) struct Budget {
     pub steps: u32,
     /// Beyond this number in flight, messages are suspected of a storm.
     pub messages: usize,
@@ -57,7 +57,7 @@ fn end_storm(driver: &mut Driver<'_>, in_flight: usize) -> Result<(), Halt> {
         copy.state.budget.messages = usize::MAX;
         for _ in 0..DELIVERIES_EACH {
             if copy.deliver(in_flight).is_err() {
-                return Ok(copy.executor.world().is_flooded(&copy.simulator));
+                return Ok(copy.world().is_flooded(&copy.simulator));
             }
             if copy.deliverable() < in_flight / 4 {
                 return Ok(false);
@@ -68,7 +68,7 @@ fn end_storm(driver: &mut Driver<'_>, in_flight: usize) -> Result<(), Halt> {
     if goes_on != Some(true) {
         return Ok(());
     }
-    let kinds = commonest(&driver.simulator, driver.executor.world());
+    let kinds = commonest(&driver.simulator, driver.world());
     driver.executor.storm(format!(
         "without any fault, messages multiply: {in_flight} are in flight, and they go on without timers or clients:{kinds}"
     ));

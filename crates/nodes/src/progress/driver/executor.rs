@@ -1,13 +1,16 @@
 //! The state on which a recovery runs.
 
 use super::Outage;
-use crate::Step;
+use crate::world::setup::Setup;
 use crate::world::{Effects, World};
+use crate::{Cluster, Node, Step};
+use highwater_base::text::{counted, lasting};
 use highwater_engine::model::{Outcome, Words};
 
 /// A state, and a way to apply steps to it that also checks or reports them.
 pub(crate) trait Executor {
-    fn world(&mut self) -> &mut World;
+    fn world(&self) -> &World;
+    fn world_mut(&mut self) -> &mut World;
     fn apply(&mut self, step: &Step, effects: &mut Effects) -> Outcome;
 
     /// Notes this point of the recovery, and returns whether the rest is known to be clean. `position` writes all that
@@ -23,9 +26,16 @@ pub(crate) trait Executor {
     fn storm(&mut self, _evidence: String) {}
 }
 
-impl<S: AsMut<World>, F: FnMut(&mut S, &Step, &mut Effects) -> Outcome> Executor for (&mut S, F) {
-    fn world(&mut self) -> &mut World {
-        self.0.as_mut()
+impl<N: Node, F> Executor for (&mut Cluster<N>, F)
+where
+    F: FnMut(&mut Cluster<N>, &Step, &mut Effects) -> Outcome,
+{
+    fn world(&self) -> &World {
+        &self.0.world
+    }
+
+    fn world_mut(&mut self) -> &mut World {
+        &mut self.0.world
     }
 
     fn apply(&mut self, step: &Step, effects: &mut Effects) -> Outcome {
@@ -40,6 +50,7 @@ pub(crate) enum Halt {
     Limit(&'static str),
     NoSteps,
     NoNumbers,
+    LongTimeout,
     Storm,
     /// See [`Executor::try_skip_rest`].
     Known,
@@ -47,13 +58,23 @@ pub(crate) enum Halt {
 
 impl Halt {
     /// The limit that has ended the run, if one has.
-    pub const fn limit(self) -> Option<&'static str> {
+    pub fn limit(self, setup: &Setup) -> Option<&'static str> {
         Some(match self {
             Self::Limit(limit) => limit,
-            Self::NoSteps => {
-                "recovery has used up its steps; if it needs more, raise the model's recovery budget"
-            }
+            Self::NoSteps => lasting(format!(
+                "recovery has used up its {}; if it needs more, raise {}",
+                counted(setup.recovery_steps, "step"),
+                if setup.is_hosted {
+                    "the model's `recovery_budget`"
+                } else {
+                    "`.with_recovery_budget(steps, messages)`"
+                }
+            )),
             Self::NoNumbers => "the clients have no numbers left",
+            Self::LongTimeout => {
+                "a test of progress allows a longest timeout of 500,000 ticks and a latency of 62,500 beside such short \
+                 timers; state less"
+            }
             Self::Storm => "messages multiply without end",
             Self::Known => return None,
         })

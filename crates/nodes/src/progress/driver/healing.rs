@@ -18,7 +18,11 @@ pub(crate) fn stop_faults(
     // Only its start shows whether a node has to recover. If it does, another one must come up.
     loop {
         let down = to_keep_down(simulator, executor.world());
-        bring_up(executor, down)?;
+        for step in steps(executor.world(), down) {
+            if let Outcome::Halted(limit) = executor.apply(&step, &mut Effects::default()) {
+                return Err(Halt::Limit(limit));
+            }
+        }
         if down.is_empty() || to_keep_down(simulator, executor.world()) == down {
             return Ok(());
         }
@@ -47,20 +51,12 @@ pub(in crate::progress) fn impaired(simulator: Simulator<'_>, world: &World) -> 
     (world.shared.damaged() | world.recovering(&simulator)) - [Id::CONTROLLER].into()
 }
 
-pub(in crate::progress) fn bring_up(
-    executor: &mut dyn Executor,
-    except: Set<Id>,
-) -> Result<(), Halt> {
-    let world = executor.world();
+/// The steps that heal all links, and bring up all nodes but these.
+pub(super) fn steps(world: &World, except: Set<Id>) -> Vec<Step> {
     let resumed = (world.shared.paused - except).into_iter().map(|node| Step::Resume { node });
     let restarted =
         (world.shared.down - except).into_iter().map(|node| Step::Restart { node, choice: 0 });
-    for step in [Step::Heal].into_iter().chain(resumed).chain(restarted) {
-        if let Outcome::Halted(limit) = executor.apply(&step, &mut Effects::default()) {
-            return Err(Halt::Limit(limit));
-        }
-    }
-    Ok(())
+    [Step::Heal].into_iter().chain(resumed).chain(restarted).collect()
 }
 
 /// The nodes that recovery leaves down at first.

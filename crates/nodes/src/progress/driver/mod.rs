@@ -1,99 +1,148 @@
 //! Takes the steps of a recovery: passes time, delivers messages, and keeps the lasting faults. It judges nothing.
+//!
+//! Only the driver changes the cluster, and it asserts two invariants:
+//!
+//! - There is one clock. It counts the ticks since the recovery began, and never goes back.
+//! - Each request that the cluster has open is in the [log](Requests).
 
 mod budget;
 mod delays;
 mod executor;
-pub(super) mod healing;
-pub(super) mod late_ticks;
+mod healing;
 mod outage;
 mod requests;
 mod snapshot;
 mod time;
+mod usual_time;
 
 pub(super) use delays::{Delays, slow_delay};
 pub(crate) use executor::{Executor, Halt};
 pub(crate) use healing::stop_faults;
+pub(super) use healing::{impaired, kept_down};
 pub(crate) use outage::Outage;
-pub(crate) use requests::{RequestKind, Sent};
-pub(super) use requests::{Requests, Service};
+pub(super) use requests::Requests;
+pub(crate) use requests::{RequestKind, RequestOutcome, Sent};
 pub(super) use snapshot::Snapshot;
-pub(crate) use time::longest_timeout;
+pub(crate) use time::Timeout;
 
-use super::judge::quorum::Quorum;
-use crate::progress::plan::{Latency, NodeFault, Stress};
+use super::judge::Quorum;
+use super::plan::{Latency, NodeFault};
 use crate::world::{Effects, Simulator, World};
 use crate::{Id, Step};
 use budget::Budget;
-use healing::bring_up;
 use highwater_base::dice::Dice;
-use highwater_engine::collections::Set;
-use highwater_engine::model::Outcome;
+use highwater_engine::model::{Outcome, Words};
+use std::hash::Hash;
 
 pub(super) struct Driver<'r> {
     pub simulator: Simulator<'r>,
-    pub executor: &'r mut dyn Executor,
-    pub state: State,
+    executor: &'r mut dyn Executor,
+    state: State,
 }
 
 /// What a driver knows besides the cluster.
 #[derive(Clone)]
-pub(super) struct State {
-    pub budget: Budget,
+struct State {
+    budget: Budget,
     /// Has a fixed seed, so that recovery depends only on the cluster.
-    pub dice: Dice,
-    pub service: Service,
-    /// Only a run with a stress follows them.
-    pub requests: Requests,
-    pub outage: Outage,
-    pub delays: Delays,
-    pub quorum: Option<Quorum>,
-    /// Number of steps so far, other than waits. Only a run with a stress counts them.
-    pub busy_steps: u32,
-    /// Number of [punctual](time) ticks so far.
-    ticks: u64,
-    /// The time by which the clocks lag those ticks. A timer moves them too, but a wait only by whole ticks.
+    dice: Dice,
+    requests: Requests,
+    outage: Outage,
+    delays: Delays,
+    /// That of the last leader.
+    quorum: Option<Quorum>,
+    /// Number of steps so far, other than waits.
+    busy_steps: u32,
+    /// The time by which the nodes' clocks lag the ticks. A timer moves them too, but a wait only by whole ticks.
     clock_lag: u64,
 }
 
-impl State {
-    fn new(simulator: Simulator<'_>, world: &World) -> Self {
-        Self {
+impl<'r> Driver<'r> {
+    /// Starts the clock. Call [`Self::begin_phase`] before any time passes.
+    pub fn new(simulator: Simulator<'r>, executor: &'r mut dyn Executor) -> Self {
+        let world = executor.world_mut();
+        world.shared.now = 0;
+        let state = State {
             budget: Budget::new(&simulator, world),
             dice: Dice::new(0, 0),
-            service: Service::default(),
-            requests: Requests::new(),
+            requests: Requests::new(&world.shared.clients),
             outage: Outage::default(),
             delays: Delays::new(Latency::ONE_TICK),
             quorum: None,
             busy_steps: 0,
-            ticks: 0,
             clock_lag: 0,
-        }
-    }
-}
-
-impl<'r> Driver<'r> {
-    pub fn new(simulator: Simulator<'r>, executor: &'r mut dyn Executor) -> Self {
-        Self { state: State::new(simulator, executor.world()), simulator, executor }
+        };
+        Self { simulator, executor, state }
     }
 
     #[inline]
-    pub fn world(&mut self) -> &mut World {
+    pub fn world(&self) -> &World {
         self.executor.world()
     }
 
-    pub fn take(&mut self, mut step: Step) -> Result<Effects, Halt> {
+    pub const fn requests(&self) -> &Requests {
+        &self.state.requests
+    }
+
+    /// For clients, which take their answers from the log.
+    pub const fn requests_mut(&mut self) -> &mut Requests {
+        &mut self.state.requests
+    }
+
+    pub const fn outage(&self) -> Outage {
+        self.state.outage
+    }
+
+    pub const fn delays(&self) -> &Delays {
+        &self.state.delays
+    }
+
+    pub const fn latency(&self) -> Latency {
+        self.state.delays.latency
+    }
+
+    pub fn set_latency(&mut self, latency: Latency) {
+        self.state.delays = Delays::new(latency);
+    }
+
+    pub const fn dice(&mut self) -> &mut Dice {
+        &mut self.state.dice
+    }
+
+    pub const fn busy_steps(&self) -> u32 {
+        self.state.busy_steps
+    }
+
+    pub const fn quorum(&self) -> Option<Quorum> {
+        self.state.quorum
+    }
+
+    /// Remembers a quorum for times without a leader.
+    pub const fn note_quorum(&mut self, quorum: Quorum) {
+        self.state.quorum = Some(quorum);
+    }
+
+    /// Draws the choice of a step, takes it, and counts it against the budget.
+    fn take(&mut self, mut step: Step) -> Result<Effects, Halt> {
         self.simulator.draw_choice(&mut step, &mut self.state.dice);
+        let effects = self.apply(&step)?;
+        budget::spend(self)?;
+        self.state.busy_steps += u32::from(!matches!(step, Step::Wait { .. }));
+        Ok(effects)
+    }
+
+    /// Every step passes through here.
+    #[inline]
+    fn apply(&mut self, step: &Step) -> Result<Effects, Halt> {
+        let now = self.now() + u64::from(matches!(step, Step::Tick));
         let mut effects = Effects::default();
-        if let Outcome::Halted(limit) = self.executor.apply(&step, &mut effects) {
+        if let Outcome::Halted(limit) = self.executor.apply(step, &mut effects) {
             return Err(Halt::Limit(limit));
         }
-        budget::spend(self)?;
-        if !matches!(self.simulator.stress, Stress::None) {
-            self.state.busy_steps += u32::from(!matches!(step, Step::Wait { .. }));
-            self.state.requests.follow(&step, &effects, self.state.ticks);
-        }
-        self.state.service.follow(&effects);
+        let shared = &self.executor.world().shared;
+        assert!(shared.now == now, "a step has moved the clock of the recovery");
+        self.state.requests.follow(step, &effects, now);
+        assert!(self.state.requests.covers(&shared.clients), "a request is missing in the log");
         Ok(effects)
     }
 
@@ -110,16 +159,16 @@ impl<'r> Driver<'r> {
     }
 
     /// The node that the controller has elected, or that leads.
-    pub fn shown_leader(&mut self) -> Option<Id> {
-        let world = &*self.executor.world();
+    pub fn shown_leader(&self) -> Option<Id> {
+        let world = self.world();
         let elected = world.assignment(self.simulator).and_then(|it| it.leader);
         let elected = elected.map(|it| Id::new(it.index()));
         elected.or_else(|| Some(world.leader(self.simulator)?.0))
     }
 
     /// Without a shown one, the node that has served stands for it.
-    pub fn leader(&mut self) -> Id {
-        self.shown_leader().unwrap_or(self.state.requests.writer)
+    pub fn leader(&self) -> Id {
+        self.shown_leader().unwrap_or(self.state.requests.writer())
     }
 
     /// Starts nodes again that have stopped themselves, as a supervisor would.
@@ -140,27 +189,38 @@ impl<'r> Driver<'r> {
             NodeFault::ReceivesOnly => others.map(|to| Step::Cut { from: node, to }).collect(),
         };
         if fault != NodeFault::Restarts {
-            self.state.outage.add(node, fault);
+            self.keep_fault(node, fault);
             self.executor.note_outage(self.state.outage);
         }
         steps.into_iter().try_for_each(|step| self.take(step).map(drop))
     }
 
+    /// Lets a fault of the run outlast [`Self::end_other_faults`].
+    pub fn keep_fault(&mut self, node: Id, fault: NodeFault) {
+        self.state.outage.add(node, fault);
+    }
+
+    /// Heals all links, and brings up the nodes without a lasting fault.
+    pub fn end_other_faults(&mut self) -> Result<(), Halt> {
+        let steps = healing::steps(self.world(), self.state.outage.nodes());
+        steps.iter().try_for_each(|step| self.apply(step).map(drop))
+    }
+
     pub fn heal(&mut self) -> Result<(), Halt> {
         self.state.outage = Outage::default();
         self.executor.note_outage(self.state.outage);
-        bring_up(self.executor, Set::new())
+        self.end_other_faults()
     }
 
-    pub fn snapshot(&mut self) -> Snapshot {
-        Snapshot { world: self.world().clone(), state: self.state.clone() }
-    }
-
-    /// [`Snapshot::play`], from the present moment.
-    pub fn dry_run<T, E>(
-        &mut self,
-        play: impl FnOnce(&mut Driver<'_>) -> Result<T, E>,
-    ) -> Option<T> {
-        self.snapshot().play(self.simulator, play)
+    /// Ends the recovery if the executor knows its rest. `script` is all that decides it, besides cluster and driver.
+    pub fn end_if_known(&mut self, script: &impl Hash) -> Result<(), Halt> {
+        let state = &self.state;
+        let position = |words: &mut Words| {
+            // Two draws stand for the state of the dice.
+            let mut dice = state.dice.clone();
+            let draws = [(); 2].map(|()| dice.below(u32::MAX));
+            (draws, state.requests.service(), state.budget.messages, script).hash(words);
+        };
+        if self.executor.try_skip_rest(&position) { Err(Halt::Known) } else { Ok(()) }
     }
 }

@@ -2,8 +2,9 @@
 
 use super::delays::{Schedule, slow_delay};
 use super::{Driver, Halt};
+use crate::progress::plan::Latency;
 use crate::world::setup::Setup;
-use crate::world::{InFlight, TICK, World};
+use crate::world::{InFlight, TICK, Timer, World};
 use crate::{Fault, Id, Step};
 use highwater_engine::collections::Set;
 use highwater_engine::sim::MessageId;
@@ -15,17 +16,37 @@ const TIMER_ROUNDS_MAX: u32 = 8;
 /// With a latency, the longest timeout counts as at least this number of messages in a row.
 const HOPS_PER_TIMEOUT: u64 = 8;
 
-/// The longest timeout of these nodes: that of their timers, unless the model states it.
-pub(crate) fn longest_timeout(setup: &Setup, world: &World, nodes: Set<Id>, latency: u16) -> u64 {
-    let mut least = setup.stated_timeout();
-    if latency > 1 {
-        least = least.max(HOPS_PER_TIMEOUT * u64::from(latency));
+/// The limit of the longest timeout in a case. Beyond it, no timer may fit more than [`FIRINGS_MAX`] times into that.
+const TIMEOUT_MAX: u64 = 500_000;
+const FIRINGS_MAX: u64 = 65_535;
+
+/// The longest timeout on which progress may depend.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Timeout {
+    pub ticks: u64,
+    /// The timer of that length, unless the length follows from the model's declarations.
+    pub timer: Option<&'static str>,
+}
+
+impl Timeout {
+    /// That of these nodes: their longest timer, unless the model states it.
+    pub fn of(setup: &Setup, world: &World, nodes: Set<Id>, latency: u16) -> Self {
+        let mut least = Self { ticks: setup.stated_timeout(), timer: None };
+        if latency > 1 {
+            least.ticks = least.ticks.max(HOPS_PER_TIMEOUT * u64::from(latency));
+        }
+        if setup.longest_timeout.is_some() {
+            return least;
+        }
+        let timers = nodes.into_iter().flat_map(|it| &world.hosts[setup.host_index(it)].timers.set);
+        timers
+            .map(|it| Self { ticks: it.ticks.into(), timer: Some(it.name) })
+            .fold(least, Self::max)
     }
-    if setup.longest_timeout.is_some() {
-        return least;
+
+    pub const fn max(self, other: Self) -> Self {
+        if other.ticks > self.ticks { other } else { self }
     }
-    let timers = nodes.into_iter().flat_map(|it| &world.hosts[setup.host_index(it)].timers.set);
-    timers.map(|it| it.ticks.into()).fold(least, u64::max)
 }
 
 #[inline]
@@ -34,15 +55,51 @@ fn can_arrive(world: &World, message: &InFlight) -> bool {
 }
 
 impl Driver<'_> {
-    pub const fn now(&self) -> u64 {
-        self.state.ticks
+    /// The ticks since the recovery began.
+    #[inline]
+    pub fn now(&self) -> u64 {
+        self.world().shared.now
+    }
+
+    /// Moves the clock. Besides this, only the tick of a simulation does.
+    pub(super) fn pass(&mut self, ticks: u64) {
+        self.executor.world_mut().shared.now += ticks;
+    }
+
+    /// Begins a phase: each timer gets its whole length again, and earlier answers no longer count as service.
+    pub fn begin_phase(&mut self) {
+        let World { hosts, shared, .. } = self.executor.world_mut();
+        self.state.requests.restart_service(&shared.clients, self.simulator.has_reads);
+        for host in hosts {
+            host.timers.set.iter_mut().for_each(|it| it.due = shared.now + u64::from(it.ticks));
+        }
+    }
+
+    /// Fires a node's timer with this index now, even if it is due later.
+    pub fn fire(&mut self, node: Id, index: usize) -> Result<(), Halt> {
+        let setup = self.simulator.setup;
+        let world = self.executor.world_mut();
+        let timer = &mut world.hosts[setup.host_index(node)].timers.set[index];
+        timer.due = timer.due.min(world.shared.now);
+        let step = world.timeout(setup, node, index);
+        self.take(step).map(drop)
     }
 
     /// Of the healthy nodes alone: a node that is cut off may back off for ever.
-    pub fn longest_timeout(&mut self) -> u64 {
+    pub fn longest_timeout(&self) -> Timeout {
         let healthy = self.simulator.all() - self.state.outage.nodes();
         let latency = self.state.delays.latency.ticks;
-        longest_timeout(&self.simulator, self.executor.world(), healthy, latency)
+        Timeout::of(&self.simulator, self.world(), healthy, latency)
+    }
+
+    /// Ends a case that would take millions of steps, because it must wait for T many times.
+    pub fn require_short_timeout(&self, latency: Latency) -> Result<(), Halt> {
+        let world = self.world();
+        let ticks = Timeout::of(&self.simulator, world, self.simulator.all(), latency.ticks).ticks;
+        let fires_too_often =
+            |timer: &Timer| timer.ticks > 0 && ticks / u64::from(timer.ticks) > FIRINGS_MAX;
+        let is_too_long = ticks > TIMEOUT_MAX && world.timers().any(fires_too_often);
+        if is_too_long { Err(Halt::LongTimeout) } else { Ok(()) }
     }
 
     pub fn end_drift(&mut self) -> Result<(), Halt> {
@@ -56,13 +113,11 @@ impl Driver<'_> {
     /// a quarter longer.
     pub fn tick(&mut self, has_jitter: bool) -> Result<(), Halt> {
         let schedule = self.schedule();
-        self.state.ticks += 1;
         if self.simulator.factories.simulation.is_some() {
             return self.take(Step::Tick).map(drop);
         }
-        let shared = &mut self.executor.world().shared;
-        shared.now += 1;
-        if shared.clocks.is_some() {
+        self.pass(1);
+        if self.world().shared.clocks.is_some() {
             self.state.clock_lag += TICK;
         }
         if let Some(schedule) = schedule {
@@ -90,8 +145,7 @@ impl Driver<'_> {
             return self.tick(has_jitter);
         }
         let ticks = u16::try_from(idle).unwrap_or(u16::MAX);
-        self.state.ticks += u64::from(ticks);
-        self.world().shared.now += u64::from(ticks);
+        self.pass(ticks.into());
         if self.world().shared.clocks.is_some() {
             self.take(Step::Wait { ticks })?;
         }
@@ -116,24 +170,29 @@ impl Driver<'_> {
     fn schedule(&mut self) -> Option<Schedule> {
         if self.state.outage.has_slow_node() {
             // The longest timer may be set only later, as by a new leader.
-            let ticks = slow_delay(self.longest_timeout());
+            let ticks = slow_delay(self.longest_timeout().ticks);
             self.state.delays.slow_ticks = self.state.delays.slow_ticks.max(ticks);
         } else if self.state.delays.latency.ticks == 1 {
             return None;
         }
-        let world = &*self.executor.world();
+        let world = self.executor.world();
         let messages = world.shared.wire.messages().filter(|it| can_arrive(world, it));
         let state = &mut self.state;
-        Some(state.delays.schedule(messages, state.ticks, state.outage.slow(), &mut state.dice))
+        Some(state.delays.schedule(
+            messages,
+            world.shared.now,
+            state.outage.slow(),
+            &mut state.dice,
+        ))
     }
 
     fn deliver_each(&mut self, messages: &[MessageId]) -> Result<(), Halt> {
         for &id in messages {
-            let world = &*self.executor.world();
+            let world = self.executor.world();
             let message = world.shared.wire.messages().find(|it| it.id == id);
             // A receiver may have stopped.
             if let Some(message) = message.filter(|it| can_arrive(world, it)) {
-                self.state.delays.note_arrival(message, self.state.ticks);
+                self.state.delays.note_arrival(message, world.shared.now);
                 let step = world.delivery(message);
                 self.take(step)?;
             }
@@ -142,8 +201,8 @@ impl Driver<'_> {
     }
 
     /// The number of messages in flight that can arrive.
-    pub fn deliverable(&mut self) -> usize {
-        let world = &*self.executor.world();
+    pub fn deliverable(&self) -> usize {
+        let world = self.executor.world();
         let wire = &world.shared.wire;
         if world.shared.down.is_empty() && self.state.outage.is_none() {
             wire.len()
@@ -154,7 +213,7 @@ impl Driver<'_> {
 
     /// Delivers this number of messages, the oldest first.
     #[inline]
-    pub fn deliver(&mut self, messages: usize) -> Result<(), Halt> {
+    pub(super) fn deliver(&mut self, messages: usize) -> Result<(), Halt> {
         for _ in 0..messages {
             let world = self.world();
             // A receiver may have stopped.
@@ -172,7 +231,7 @@ impl Driver<'_> {
         let setup = self.simulator.setup;
         let mut has_fired = false;
         for (node, name) in self.executor.world().due_timers(setup, self.state.clock_lag) {
-            let world = &*self.executor.world();
+            let world = self.executor.world();
             let mut timers = world.hosts[setup.host_index(node)].timers.set.iter().enumerate();
             if let Some((index, timer)) = timers.find(|(_, it)| it.name == name)
                 && let Some(time) = world.due_within(node, timer, self.state.clock_lag)
@@ -184,8 +243,7 @@ impl Driver<'_> {
                 }
                 self.state.clock_lag -= time;
                 has_fired = true;
-                let step = world.timeout(setup, node, index);
-                self.take(step)?;
+                self.fire(node, index)?;
             }
         }
         Ok(has_fired)

@@ -3,6 +3,17 @@
 use crate::progress::driver::slow_delay;
 use std::fmt;
 
+// The bounds, in multiples of the longest timeout.
+
+/// Leaves time to notice a fault, to elect, and to change the ISR, each by a check that runs once in a timeout.
+const SETTLE: u64 = 8;
+/// Elections with random timeouts can fail many times in a row.
+const SETTLE_WITHOUT_LEADER: u64 = 32;
+/// A request may wait for a periodic check, and its repetition for another.
+const ANSWER: u64 = 4;
+/// A stall often begins when a timer fires, and a periodic check needs two periods to notice it.
+const WINDOW: u64 = 3;
+
 /// All are ticks.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Bounds {
@@ -10,7 +21,7 @@ pub(crate) struct Bounds {
     pub timeout: u64,
     /// The time to settle, as [`Settling`](super::Settling) counts it.
     pub settle: u64,
-    /// The time to settle in any case. Elections with random timeouts can fail many times in a row.
+    /// The time to settle in any case.
     pub settle_max: u64,
     pub answer: u64,
     /// The time for which service must last.
@@ -22,9 +33,25 @@ impl Bounds {
     pub fn new(stated: Option<[u32; 2]>, timeout: u64, entries: u64) -> Self {
         let (settle, settle_max, answer) = match stated {
             Some([settle, answer]) => (settle.into(), settle.into(), answer.into()),
-            None => (8 * timeout, (32 + entries) * timeout, 4 * timeout),
+            None => {
+                (SETTLE * timeout, (SETTLE_WITHOUT_LEADER + entries) * timeout, ANSWER * timeout)
+            }
         };
-        Self { timeout, settle, settle_max, answer, window: 3 * timeout }
+        Self { timeout, settle, settle_max, answer, window: Self::window(timeout) }
+    }
+
+    pub const fn window(timeout: u64) -> u64 {
+        WINDOW * timeout
+    }
+
+    /// The longest timeout whose window has at most these ticks.
+    pub const fn timeout_within(ticks: u64) -> u64 {
+        ticks / WINDOW
+    }
+
+    /// The time for an answer, unless stated bounds allow more than the timeouts would.
+    pub fn usual_answer(self) -> u64 {
+        self.answer.min(ANSWER * self.timeout)
     }
 
     /// A slow follower may join the ISR in a pause, and again by a fetch that was under way. So each bound gains its

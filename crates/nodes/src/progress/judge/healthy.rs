@@ -3,7 +3,7 @@
 use super::{Bounds, Failure};
 use crate::Id;
 use crate::progress::driver::{RequestKind, Requests};
-use crate::progress::judge::convergence::Replicas;
+use crate::progress::judge::Replicas;
 use highwater_engine::collections::Set;
 
 /// The healthy nodes, as of the last tick.

@@ -6,23 +6,26 @@
 //! This module reads observations, and takes no steps.
 
 mod bounds;
-pub(super) mod convergence;
+mod convergence;
 mod failure;
 mod healthy;
-pub(super) mod quorum;
+mod quorum;
 mod recovered;
 mod settling;
-pub(super) mod stall;
+mod stall;
 #[cfg(test)]
 mod tests;
 mod window;
 
 pub(crate) use bounds::{Bounds, wait_beside_slow_follower};
+pub(super) use convergence::{Replicas, Role, given_up, roles, stuck};
 pub(crate) use failure::{Delay, Failure};
 pub(super) use healthy::{Attempts, HealthyNodes};
+pub(super) use quorum::{Quorum, Voters};
 pub(crate) use recovered::Recovered;
 pub(super) use settling::Settling;
 pub(crate) use stall::Stall;
+pub(super) use stall::Wait;
 pub(super) use window::Window;
 
 use crate::Id;
@@ -69,7 +72,7 @@ pub(crate) enum Reason {
     Backlog,
     /// The clients have paused for most of the time, because a replica trails.
     Saturated,
-    /// Service was good, but was not followed for as long as the timeouts need.
+    /// Service was good, but the timeouts are too long for a dense load.
     LongWindow,
     /// A run beside a slow follower was too long, or its baseline run did not serve.
     NotCompared,

@@ -1,9 +1,7 @@
 //! Which nodes a cluster can do without.
 
 use crate::api::members::Members;
-use crate::progress::driver::Driver;
-use crate::progress::driver::healing::impaired;
-use crate::progress::plan::{NodeFault, Target};
+use crate::progress::driver::{Driver, impaired};
 use crate::world::setup::Part;
 use crate::{Id, Limit, LogView};
 use highwater_engine::collections::Set;
@@ -34,15 +32,16 @@ impl Voters {
     /// The driver remembers the quorum, for times without a leader.
     pub fn observe(driver: &mut Driver<'_>) -> Self {
         let simulator = driver.simulator;
-        let world = &*driver.executor.world();
+        let world = driver.world();
         let leader = world.leader(simulator).map(|(_, log)| log);
         let has_leader = leader.is_some();
-        let shown = leader.or_else(|| world.log(simulator, driver.state.requests.writer));
+        let shown = leader.or_else(|| world.log(simulator, driver.requests().writer()));
         let shown = shown.unwrap_or_default();
         if has_leader || shown.quorum.is_some() {
-            driver.state.quorum = Some(Quorum::of(&shown));
+            driver.note_quorum(Quorum::of(&shown));
         }
-        let Quorum { isr, size: needed } = driver.state.quorum.unwrap_or_default();
+        let world = driver.world();
+        let Quorum { isr, size: needed } = driver.quorum().unwrap_or_default();
         let is_whole = simulator.stress.case().is_none();
         if !isr.is_empty() && (is_whole || !simulator.checks(Part::CatchUp)) {
             return Self { sets: vec![isr], needed };
@@ -60,10 +59,14 @@ impl Voters {
         Self { sets: members.iter().flat_map(|it| it.or_all(replicas).sets()).collect(), needed }
     }
 
+    pub fn all(&self) -> Set<Id> {
+        self.sets.iter().copied().flatten().collect()
+    }
+
     /// Damaged and recovering nodes do not count either.
-    pub fn are_enough_without(&self, driver: &mut Driver<'_>, out: Set<Id>) -> bool {
+    pub fn are_enough_without(&self, driver: &Driver<'_>, out: Set<Id>) -> bool {
         let simulator = driver.simulator;
-        let world = &*driver.world();
+        let world = driver.world();
         let out = out | impaired(simulator, world);
         let has_quorum =
             |&set: &Set<Id>| (set - out).len() >= self.needed.unwrap_or(set.len() / 2 + 1).max(1);
@@ -72,39 +75,4 @@ impl Voters {
             limit => out.len() < simulator.nodes && world.is_within(simulator, limit, out),
         }
     }
-}
-
-/// Whether one more node may fail.
-pub(in crate::progress) fn can_spare(driver: &mut Driver<'_>, node: Id) -> bool {
-    let out = driver.state.outage.nodes() | [node].into();
-    out.len() < driver.simulator.nodes
-        && (driver.simulator.stress.goes_below_minimum()
-            || Voters::observe(driver).are_enough_without(driver, out))
-}
-
-/// Draws a healthy node in this role, which the model can do without.
-pub(in crate::progress) fn draw_victim(
-    driver: &mut Driver<'_>,
-    target: Target,
-    fault: NodeFault,
-) -> Option<Id> {
-    let simulator = driver.simulator;
-    let leader = driver.leader();
-    let candidates: Set<Id> = match target {
-        Target::Controller => [Id::CONTROLLER].into(),
-        Target::Leader => [leader].into(),
-        Target::Follower | Target::OtherFollower => {
-            Voters::observe(driver).sets.into_iter().flatten().filter(|&it| it != leader).collect()
-        }
-    };
-    let mut all: Vec<_> = (candidates - driver.state.outage.nodes()).into_iter().collect();
-    all.retain(|&node| {
-        driver.world().may_hit(simulator, fault.kind(), node).is_ok()
-            && (fault == NodeFault::Restarts || can_spare(driver, node))
-    });
-    if all.is_empty() {
-        return None;
-    }
-    let shift = usize::from(target == Target::OtherFollower);
-    Some(all[(driver.state.dice.below(all.len() as u32) as usize + shift) % all.len()])
 }

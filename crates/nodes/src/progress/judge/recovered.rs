@@ -1,7 +1,7 @@
 //! The result of recovery.
 
 use super::{Failure, Reason, Stall, Verdict};
-use crate::progress::driver::Outage;
+use crate::progress::driver::{Outage, Timeout};
 use crate::progress::plan::Stress;
 use crate::{Id, Request};
 use highwater_engine::collections::Set;
@@ -23,6 +23,8 @@ pub(crate) struct Recovered {
     /// Whether a failure of `serving_while_down` was exempt, because further nodes were damaged or recovering.
     pub had_too_few_fit: bool,
     pub stress: Stress,
+    /// The longest timeout that a load has met.
+    pub timeout: Option<Timeout>,
     /// The faults under which a case was judged.
     pub outage: Outage,
     /// On the claims beyond the usual recovery; `None` without clients.

@@ -1,6 +1,7 @@
 use super::*;
 use crate::progress::driver::{RequestKind, Requests, Sent};
-use crate::progress::judge::convergence::Replicas;
+use crate::progress::judge::Replicas;
+use crate::world::clients::Clients;
 use crate::{LogView, Request, Value};
 
 const LEADER: Id = Id::new(0);
@@ -16,6 +17,10 @@ fn no_exemption() -> Circumstances {
         damaged: Set::new(),
         absent: Set::new(),
     }
+}
+
+fn no_requests() -> Requests {
+    Requests::new(&Clients::default())
 }
 
 fn silence() -> Failure {
@@ -101,7 +106,7 @@ fn end_of_window(
 fn a_window_needs_three_timeouts_with_the_whole_isr() {
     let in_sync = |ticks: std::ops::Range<u64>| {
         let isr = |now| if ticks.contains(&now) { &[LEADER, FOLLOWER][..] } else { &[LEADER] };
-        end_of_window(&Requests::new(), |now| healthy(now, 100, isr(now)))
+        end_of_window(&no_requests(), |now| healthy(now, 100, isr(now)))
     };
     assert_eq!(in_sync(5..1000), (35, Ok(true)));
     assert_eq!(in_sync(5..35), (35, Err(Failure::LeavesIsr(FOLLOWER))));
@@ -110,16 +115,10 @@ fn a_window_needs_three_timeouts_with_the_whole_isr() {
 
 #[test]
 fn an_accepted_request_must_not_starve() {
-    let sent = Sent {
-        request: Request::Write(Value::new(0)),
-        kind: RequestKind::WRITE,
-        node: LEADER,
-        at: 1,
-        waits_since: 1,
-        client: Some(0),
-    };
-    let mut requests = Requests::new();
-    requests.open.push(sent);
+    let write = Request::Write(Value::new(0));
+    let sent = Sent { client: Some(0), ..Sent::new(write, None, LEADER, 1) };
+    let mut requests = no_requests();
+    requests.add(sent);
     let ended = end_of_window(&requests, |now| healthy(now, 100, &[LEADER, FOLLOWER]));
     assert_eq!(ended, (41, Err(Failure::Unanswered(sent))));
 }

@@ -10,7 +10,7 @@ pub(in crate::progress) struct Window {
     /// The time since which all healthy replicas are in the ISR.
     in_sync_since: Option<u64>,
     /// Its end, if that is earlier than the bounds say.
-    pub cut_at: Option<u64>,
+    cut_at: Option<u64>,
     /// What replicas must get: the entries that were committed at the window's end.
     committed: Option<usize>,
     /// The fewest of those that were missing, and since when.

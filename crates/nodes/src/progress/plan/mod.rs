@@ -5,9 +5,11 @@ mod draw;
 mod latency;
 mod needs;
 mod parameter;
+mod revision;
 
 pub(crate) use case::{Case, Event, NodeFault, Target, Workload};
 pub(crate) use latency::{Latency, Spread};
+pub(crate) use revision::Revision;
 
 /// The name of the parameter.
 pub(crate) const STRESS: &str = "stress";

@@ -1,12 +1,11 @@
 //! The steps of a recovery, with what is cheap to note about each.
 
-use super::requests::Requests;
 use super::timeline::{Moment, Timeline};
 use crate::generate::summary::NodeSummary;
-use crate::progress::{Executor, Outage};
+use crate::progress::driver::{Executor, Outage};
 use crate::world::setup::Setup;
 use crate::world::{Effects, Simulator, World};
-use crate::{Answer, Id, Step};
+use crate::{Answer, Id, Request, Step};
 use highwater_engine::model::{Operation, Outcome};
 use highwater_engine::sim::MessageId;
 use std::ops::Range;
@@ -16,30 +15,6 @@ pub(super) struct Journal<'s> {
     pub world: World,
     pub entries: Vec<Entry>,
     pub timeline: Timeline,
-    pub requests: Requests,
-    clock: Stopwatch,
-}
-
-/// The ticks since a recovery began. The world's own time begins anew in each part of it.
-#[derive(Default)]
-pub(crate) struct Stopwatch {
-    ticks: u64,
-    last: Option<u64>,
-}
-
-impl Stopwatch {
-    /// Call it before each step.
-    pub fn read(&mut self, world: &World) -> u64 {
-        self.ticks = self.at(world);
-        self.last = Some(world.shared.now);
-        self.ticks
-    }
-
-    /// With the ticks since the last step.
-    fn at(&self, world: &World) -> u64 {
-        let now = world.shared.now;
-        self.ticks + self.last.map_or(0, |last| now.checked_sub(last).unwrap_or(now))
-    }
 }
 
 pub(super) struct Entry {
@@ -48,8 +23,8 @@ pub(super) struct Entry {
     pub change: Change,
     /// The step that has sent its message.
     pub sender: Option<usize>,
-    /// Whether it has refused a request.
-    pub refuses: bool,
+    /// The requests that it has refused or failed.
+    pub refused: Vec<Request>,
     /// The numbers of the messages that it has sent.
     sent: Range<u64>,
 }
@@ -80,18 +55,18 @@ impl Entry {
 
 impl<'s> Journal<'s> {
     pub fn new(simulator: Simulator<'s>, world: World) -> Self {
-        Self {
-            simulator,
-            timeline: Timeline::new(simulator, &world),
-            requests: Requests::new(&world),
-            world,
-            entries: Vec::new(),
-            clock: Stopwatch::default(),
-        }
+        Self { simulator, timeline: Timeline::new(simulator, &world), world, entries: Vec::new() }
     }
 
     pub fn now(&self) -> Moment {
-        Moment { tick: self.clock.at(&self.world), steps: self.entries.len() }
+        Moment { tick: self.world.shared.now, steps: self.entries.len() }
+    }
+
+    /// The step that has made a request, unless that is older than the recovery.
+    pub fn step_of(&self, request: Request) -> Option<usize> {
+        self.entries
+            .iter()
+            .position(|it| it.step.request().is_some_and(|(made, _)| made == request))
     }
 
     /// The step that has sent a message, unless the message is older than the recovery.
@@ -113,14 +88,18 @@ impl<'s> Journal<'s> {
 }
 
 impl Executor for Journal<'_> {
-    fn world(&mut self) -> &mut World {
+    fn world(&self) -> &World {
+        &self.world
+    }
+
+    fn world_mut(&mut self) -> &mut World {
         &mut self.world
     }
 
     fn apply(&mut self, step: &Step, effects: &mut Effects) -> Outcome {
         let (old_role, old_log) = self.look(step.node());
         let first_sent = self.world.shared.wire.next_id().0;
-        let tick = self.clock.read(&self.world);
+        let tick = self.world.shared.now;
         let (outcome, _) = super::apply(self.simulator, &mut self.world, step, effects);
         if outcome.is_refused() {
             return outcome;
@@ -155,11 +134,10 @@ impl Executor for Journal<'_> {
             tick,
             change,
             sender,
-            refuses: !answers().all(Answer::serves),
+            refused: effects.answers.iter().filter(|it| !it.2.serves()).map(|it| it.1).collect(),
             sent: first_sent..self.world.shared.wire.next_id().0,
         });
         let now = Moment { tick, steps: self.entries.len() };
-        self.requests.follow(step, effects, now);
         if change != Change::Nothing || effects.has_stopped || matches!(step, Step::Tick) {
             self.timeline.observe(self.simulator, &self.world, now);
         }
@@ -167,7 +145,6 @@ impl Executor for Journal<'_> {
     }
 
     fn note_outage(&mut self, outage: Outage) {
-        self.clock.read(&self.world);
         self.timeline.outage = outage;
         self.timeline.observe(self.simulator, &self.world, self.now());
     }

@@ -5,17 +5,16 @@ mod effects;
 mod journal;
 mod narrator;
 mod plot;
-mod requests;
+pub(crate) mod remedy;
 mod selection;
 mod summary;
 mod suspects;
 mod timeline;
 
-pub(crate) use journal::Stopwatch;
-
+use super::case::tick_at_which_wait_ends;
+use super::driver::Driver;
 use crate::Step;
 use crate::api::call::Call;
-use crate::progress;
 use crate::world::setup::Setup;
 use crate::world::{Effects, Simulator, World, tell};
 use effects::{Before, Description};
@@ -31,7 +30,9 @@ use std::collections::{BTreeMap, BTreeSet};
 /// Plays the recovery of `world`, and tells what explains its failure.
 pub(crate) fn tell(simulator: Simulator<'_>, world: &World, story: &mut Story) {
     let mut journal = Journal::new(simulator, world.clone());
-    let recovered = progress::recover(simulator, &mut journal).ok();
+    let mut driver = Driver::new(simulator, &mut journal);
+    let recovered = super::play(&mut driver).ok();
+    let end = driver.snapshot();
     let stall = recovered.and_then(|it| it.stall());
     let (waiting, mut waits) = suspects::waiting(&journal, recovered.as_ref());
     let request = waiting.map(|(request, _)| request);
@@ -50,15 +51,16 @@ pub(crate) fn tell(simulator: Simulator<'_>, world: &World, story: &mut Story) {
         described.extend(&repeated.samples);
     }
     let effects = effects_of(&journal, world.clone(), &described);
-    if let Some(ticks) =
-        stall.and_then(|it| progress::ticks_until_wait_ends(simulator, &journal.world, it))
-    {
-        waits.push(late_end(&simulator, journal.now().tick + ticks));
+    if let Some(tick) = stall.and_then(|it| tick_at_which_wait_ends(simulator, &end, it)) {
+        waits.push(late_end(&simulator, tick));
     }
 
     let mut narrator = Narrator { journal: &journal, effects, violating, story };
-    narrator.say(&events::STALL_SUMMARY, summary::of(&journal));
-    narrator.say(&events::STALL_PLOT, json!(Plot::of(&journal, stall, request)).to_string());
+    narrator.say(&events::STALL_SUMMARY, summary::of(&journal, end.requests()));
+    narrator.say(
+        &events::STALL_PLOT,
+        json!(Plot::of(&journal, end.requests(), stall, request)).to_string(),
+    );
     for words in waits {
         narrator.say(&events::STALL_WAITS, words);
     }

@@ -1,11 +1,12 @@
 //! The data from which a page plots a stall. Its size does not depend on the length of the run.
 
 use super::journal::Journal;
-use super::requests::RequestOutcome;
 use super::timeline::{Lane, Role, Series};
 use crate::Request;
+use crate::progress::Stall;
+use crate::progress::driver::{RequestOutcome, Requests, Sent};
 use crate::progress::plan::NodeFault;
-use crate::progress::{RequestKind, Stall};
+use highwater_base::sort;
 use serde::Serialize;
 use std::collections::BTreeMap;
 
@@ -49,7 +50,12 @@ struct PlottedRequest {
 }
 
 impl Plot {
-    pub fn of(journal: &Journal<'_>, stall: Option<Stall>, named: Option<Request>) -> Self {
+    pub fn of(
+        journal: &Journal<'_>,
+        log: &Requests,
+        stall: Option<Stall>,
+        named: Option<Request>,
+    ) -> Self {
         let ticks = journal.now().tick;
         let column_ticks = ticks / COLUMNS_MAX + 1;
         let is_of_hw = stall.is_some_and(Stall::is_of_hw);
@@ -69,7 +75,7 @@ impl Plot {
             is_of_hw,
             allowed_wait: stall.and_then(Stall::allowed_wait),
             lanes: journal.timeline.lanes.iter().map(plotted).collect(),
-            requests: requests(journal, named, column_ticks),
+            requests: requests(log, ticks, named, column_ticks),
         }
     }
 }
@@ -119,21 +125,24 @@ fn thinned_numbers<T: Copy + Ord>(points: &[(u64, T)], column_ticks: u64) -> Poi
 }
 
 fn requests(
-    journal: &Journal<'_>,
+    log: &Requests,
+    now: u64,
     named: Option<Request>,
     column_ticks: u64,
 ) -> Vec<PlottedRequest> {
     let mut longest = BTreeMap::<_, PlottedRequest>::new();
-    for (&request, attempt) in &journal.requests.0 {
-        let is_read = request.value().is_none();
-        let level = RequestKind { is_read, level: attempt.level }.level_in_words();
-        let tick = attempt.sent.unwrap_or_default().tick;
+    let mut all: Vec<_> = log.all().collect();
+    sort::by_key(&mut all, |sent| sent.request);
+    for sent in all {
+        let Sent { request, at: tick, .. } = *sent;
+        let is_read = sent.kind.is_read;
+        let level = sent.kind.level_in_words();
         let mut plotted = PlottedRequest {
-            name: format!("{level}{request:?} at {}", attempt.node),
+            name: format!("{level}{request:?} at {}", sent.node),
             is_read,
             tick,
-            wait: attempt.ended.unwrap_or(journal.now()).tick - tick,
-            outcome: attempt.outcome,
+            wait: sent.ended_at.unwrap_or(now) - tick,
+            outcome: sent.outcome,
             count: 1,
             is_named: named == Some(request),
         };

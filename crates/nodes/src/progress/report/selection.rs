@@ -142,8 +142,9 @@ fn nodes_of(step: &Step) -> [Option<Id>; 2] {
 fn is_irrelevant(journal: &Journal<'_>, entry: &Entry) -> bool {
     entry.step.request().is_some_and(|(_, level)| {
         let leader = || journal.world.leader(journal.simulator);
-        level.is_some() && !entry.refuses
-            || entry.refuses && leader().is_some_and(|it| Some(it.0) != entry.step.node())
+        level.is_some() && entry.refused.is_empty()
+            || !entry.refused.is_empty()
+                && leader().is_some_and(|it| Some(it.0) != entry.step.node())
     })
 }
 
@@ -201,9 +202,8 @@ pub(super) fn last_changes(
 
 /// The step that violates a claim. There is none if a wait has only become too long.
 pub(super) fn violating_step(journal: &Journal<'_>, stall: Stall) -> Option<usize> {
-    let after = match stall {
-        Stall::FailedWrite(value, _) => journal.requests.0.get(&Request::Write(value))?.ended?,
-        _ => journal.timeline.outside_since(stall.dropped())?,
-    };
-    after.steps.checked_sub(1)
+    if let Stall::FailedWrite(value, _) = stall {
+        return journal.entries.iter().position(|it| it.refused.contains(&Request::Write(value)));
+    }
+    journal.timeline.outside_since(stall.dropped())?.steps.checked_sub(1)
 }

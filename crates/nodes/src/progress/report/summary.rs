@@ -1,9 +1,9 @@
 //! What has happened in a failed recovery, in a few sentences.
 
 use super::journal::Journal;
-use super::requests::RequestOutcome;
 use super::timeline::Role;
 use crate::api::log_view::value_in;
+use crate::progress::driver::{RequestOutcome, Requests};
 use crate::progress::plan::NodeFault;
 use crate::{Id, Request};
 use highwater_base::sort;
@@ -13,13 +13,13 @@ use std::collections::BTreeSet;
 /// Number of faults that are named.
 const FAULTS_MAX: usize = 4;
 
-pub(super) fn of(journal: &Journal<'_>) -> String {
+pub(super) fn of(journal: &Journal<'_>, log: &Requests) -> String {
     let ticks = counted(journal.now().tick, "tick");
     let mut sentences = vec![format!("the cluster runs for {ticks}{}", faults(journal))];
     sentences.extend(roles(journal));
-    sentences.extend(requests(journal, false));
-    sentences.extend(committed_without_answer(journal));
-    sentences.extend(requests(journal, true));
+    sentences.extend(requests(log, false));
+    sentences.extend(committed_without_answer(journal, log));
+    sentences.extend(requests(log, true));
     sentences.join(". ") + "."
 }
 
@@ -75,7 +75,7 @@ fn roles(journal: &Journal<'_>) -> Option<String> {
     Some([leaders, outsiders].concat().join("; "))
 }
 
-fn requests(journal: &Journal<'_>, are_reads: bool) -> Option<String> {
+fn requests(log: &Requests, are_reads: bool) -> Option<String> {
     let outcomes = [
         (RequestOutcome::Served, "served"),
         (RequestOutcome::Refused, "refused"),
@@ -83,11 +83,10 @@ fn requests(journal: &Journal<'_>, are_reads: bool) -> Option<String> {
         (RequestOutcome::Lost, "lost in a crash"),
         (RequestOutcome::Open, "unanswered"),
     ];
-    let all =
-        journal.requests.0.iter().filter(|(request, _)| request.value().is_none() == are_reads);
+    let all = log.all().filter(|it| it.kind.is_read == are_reads);
     let mut parts = Vec::new();
     for (outcome, words) in outcomes {
-        let count = all.clone().filter(|(_, attempt)| attempt.outcome == outcome).count();
+        let count = all.clone().filter(|it| it.outcome == outcome).count();
         if count > 0 {
             parts.push(format!("{count} {words}"));
         }
@@ -97,15 +96,14 @@ fn requests(journal: &Journal<'_>, are_reads: bool) -> Option<String> {
 }
 
 /// Such writes point to the code that answers, and away from replication.
-fn committed_without_answer(journal: &Journal<'_>) -> Option<String> {
-    let Journal { simulator, world, requests, .. } = journal;
+fn committed_without_answer(journal: &Journal<'_>, requests: &Requests) -> Option<String> {
+    let Journal { simulator, world, .. } = journal;
     let logs = Id::all(simulator.nodes).filter_map(|node| world.log(*simulator, node));
     let best = logs.max_by_key(|log| log.committed)?;
     let entries = best.entries.iter().take(best.committed.entries()).skip(best.compacted());
     let writes: BTreeSet<_> = entries.filter_map(|&it| value_in(it)).map(Request::Write).collect();
-    let is_open =
-        |write| requests.0.get(write).is_some_and(|it| it.outcome == RequestOutcome::Open);
-    let count = writes.iter().filter(|&write| is_open(write)).count();
+    let open = requests.open().iter().filter(|it| it.outcome == RequestOutcome::Open);
+    let count = open.filter(|it| writes.contains(&it.request)).count();
     // A snapshot may hide more.
     let least = if best.compacted() > 0 { "At least " } else { "" };
     let verb = if count == 1 { "is" } else { "are" };

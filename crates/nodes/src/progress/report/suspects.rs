@@ -1,16 +1,10 @@
 //! Who waits at the end of a failed recovery, and which nodes may be stuck.
 
 use super::journal::Journal;
-use crate::progress::judge::convergence::{Replicas, stuck};
+use crate::progress::judge::{Replicas, stuck};
 use crate::progress::{Recovered, Stall};
 use crate::{Id, Request};
 use highwater_base::text::counted;
-
-impl Journal<'_> {
-    pub(super) fn step_of(&self, request: Request) -> Option<usize> {
-        Some(self.requests.0.get(&request)?.sent?.steps - 1)
-    }
-}
 
 /// The request that matters most with the node that holds it, and a sentence for each kind of waiting clients.
 pub(super) fn waiting(
@@ -44,8 +38,9 @@ pub(super) fn waiting(
         sentences.push(format!("The {request:?} waits at {node} since {since}{others}."));
     }
     let late = journal.entries[journal.entries.len() / 2..].iter().rev();
-    let mut refused =
-        late.filter(|it| it.refuses).filter_map(|it| Some((it.step.request()?.0, it.tick)));
+    let mut refused = late
+        .filter(|it| !it.refused.is_empty())
+        .filter_map(|it| Some((it.step.request()?.0, it.tick)));
     if waiting.is_none()
         && let Some((request, tick)) = refused.find(|it| is_unserved(it.0))
     {

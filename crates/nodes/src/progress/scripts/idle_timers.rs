@@ -3,30 +3,37 @@
 //!
 //! The run ends there, so it is a prefix of the whole one, and a finding replays without this.
 
-use super::{Driver, Halt, Recovery, load};
-use crate::progress::judge::convergence::roles;
-use crate::world::{Effects, World};
-use highwater_engine::model::Outcome;
+use super::load::Writer;
+use super::{Driver, Halt, Recovery};
+use crate::progress::Bounds;
+use crate::progress::judge::roles;
+use crate::world::{Timer, World};
 
 /// The shortest load that may end early. The question comes again whenever the load has doubled.
 const TICKS_MIN: u64 = 64;
 
 /// Whether a load of this `length` may end after these `ticks`.
-pub(super) fn may_end_load(driver: &mut Driver<'_>, ticks: u64, length: u64) -> bool {
+pub(super) fn may_end_load(driver: &Driver<'_>, writer: &Writer, ticks: u64, length: u64) -> bool {
     driver.simulator.skips_idle_timers
         && ticks.is_power_of_two()
-        && (TICKS_MIN.max(3 * driver.simulator.stated_timeout())..length / 3).contains(&ticks)
-        && driver.dry_run(|copy| fire_timers_beyond(copy, ticks / 3)) == Some(true)
-        && driver.dry_run(|copy| drain_and_serve(copy, ticks)) == Some(true)
+        && (TICKS_MIN.max(Bounds::window(driver.simulator.stated_timeout()))..length / 3)
+            .contains(&ticks)
+        && driver
+            .dry_run(|copy| fire_timers_beyond(copy, writer.clone(), Bounds::timeout_within(ticks)))
+            == Some(true)
+        && driver.dry_run(|copy| drain_and_serve(copy, writer.clone(), ticks)) == Some(true)
 }
 
 /// Fires all longer timers, more often than a load would, and returns whether that has no effect on others. Meanwhile
 /// clients write and no message arrives, so a timer that watches other nodes acts.
-fn fire_timers_beyond(driver: &mut Driver<'_>, ticks: u64) -> Result<bool, Halt> {
+fn fire_timers_beyond(
+    driver: &mut Driver<'_>,
+    mut writer: Writer,
+    ticks: u64,
+) -> Result<bool, Halt> {
     let simulator = driver.simulator;
     let shown = |world: &World| {
-        let timers = world.hosts.iter().flat_map(|host| &host.timers.set);
-        let short = timers.filter(|timer| u64::from(timer.ticks) <= ticks).count();
+        let short = world.timers().filter(|timer| u64::from(timer.ticks) <= ticks).count();
         (
             roles(simulator, world),
             short,
@@ -35,18 +42,22 @@ fn fire_timers_beyond(driver: &mut Driver<'_>, ticks: u64) -> Result<bool, Halt>
             world.shared.clients.waiting().count(),
         )
     };
+    let is_long = |timer: &&Timer| u64::from(timer.ticks) > ticks;
     for _ in 0..4 {
-        load::write(driver)?;
+        writer.write(driver)?;
         let before = shown(driver.world());
         for node in simulator.ids() {
-            let world = &*driver.world();
-            let timers = world.hosts[simulator.host_index(node)].timers.set.iter().enumerate();
-            let long = timers.filter(|(_, it)| u64::from(it.ticks) > ticks);
-            let steps: Vec<_> =
-                long.map(|(index, _)| world.timeout(&simulator, node, index)).collect();
-            for step in steps {
-                if driver.executor.apply(&step, &mut Effects::default()) != Outcome::Applied(()) {
-                    return Ok(false);
+            let host = simulator.host_index(node);
+            // A timer that is set again goes to the end.
+            for _ in 0..driver.world().hosts[host].timers.set.iter().filter(is_long).count() {
+                let world = driver.world();
+                let timers = &world.hosts[host].timers.set;
+                let index = timers.iter().position(|it| is_long(&it));
+                match index
+                    .filter(|&it| world.runs(node) && world.can_fire(&simulator, node, &timers[it]))
+                {
+                    Some(index) => driver.fire(node, index)?,
+                    None => return Ok(false),
                 }
             }
         }
@@ -58,9 +69,9 @@ fn fire_timers_beyond(driver: &mut Driver<'_>, ticks: u64) -> Result<bool, Halt>
 }
 
 /// Returns whether the open writes succeed within these ticks, and the cluster serves afterwards.
-fn drain_and_serve(driver: &mut Driver<'_>, ticks: u64) -> Result<bool, Halt> {
+fn drain_and_serve(driver: &mut Driver<'_>, mut writer: Writer, ticks: u64) -> Result<bool, Halt> {
     (0..ticks).try_for_each(|_| driver.tick(false))?;
-    if !driver.state.requests.open.is_empty() || driver.state.requests.failed.is_some() {
+    if !writer.is_content(driver) {
         return Ok(false);
     }
     let mut recovery = Recovery::default();

@@ -4,14 +4,14 @@ mod idle_timers;
 mod load;
 mod usual;
 
-pub(crate) use load::TICKS_MAX as LOAD_TICKS_MAX;
 pub(super) use usual::Recovery;
 
+use super::case::draw_victim;
 use super::driver::Driver;
-use super::judge::quorum::draw_victim;
-use super::judge::stall::Wait;
+use super::effort::DENSE_TICKS_MAX;
+use super::judge::Wait;
 use super::{Halt, Reason, Stall, Verdict};
-use crate::progress::judge::convergence::{given_up, roles};
+use crate::progress::judge::{given_up, roles};
 use crate::progress::plan::{NodeFault, Stress, Target};
 
 /// Number of times that a cluster may change by itself, as a late effect of its faults.
@@ -39,7 +39,7 @@ pub(super) fn play(driver: &mut Driver<'_>, recovery: &mut Recovery) -> Result<V
     let verdict = match driver.simulator.stress {
         Stress::Load => {
             let began = driver.now();
-            let verdict = load::play(driver)?;
+            let verdict = load::play(driver, recovery)?;
             recovery.ticks = driver.now() - began;
             verdict
         }
@@ -58,7 +58,7 @@ pub(super) fn play(driver: &mut Driver<'_>, recovery: &mut Recovery) -> Result<V
 fn rest(driver: &mut Driver<'_>) -> Result<bool, Halt> {
     driver.end_drift()?;
     let before = roles(driver.simulator, driver.world());
-    for _ in 0..(2 * driver.longest_timeout()).min(load::TICKS_MAX) {
+    for _ in 0..(2 * driver.longest_timeout().ticks).min(DENSE_TICKS_MAX) {
         driver.tick(false)?;
     }
     Ok(roles(driver.simulator, driver.world()) == before)
@@ -74,7 +74,7 @@ fn fail_over(
     };
     driver.inject(dead, NodeFault::Down)?;
     recovery.serve(driver)?;
-    if driver.state.service.is_complete() {
+    if driver.requests().service().is_complete() {
         driver.heal()?;
         return Ok(Verdict::Held);
     }

@@ -3,18 +3,13 @@
 //! A model may claim more, which is tried first: that it serves while some nodes stay down, and that replicas catch up
 //! before any client comes.
 
-use crate::progress::driver::healing::{impaired, kept_down};
-use crate::progress::driver::late_ticks::tick_until_step;
-use crate::progress::driver::{Driver, RequestKind, Service};
-use crate::progress::judge::convergence::{Replicas, stuck};
+use crate::progress::driver::{Driver, RequestKind, Timeout, impaired, kept_down};
+use crate::progress::judge::{Replicas, stuck};
 use crate::progress::plan::Stress;
 use crate::progress::{Halt, Stall};
-use crate::world::World;
 use crate::world::setup::{Part, RECOVERY_ROUNDS};
 use crate::{Answer, Id, step};
-use highwater_engine::model::Words;
 use highwater_invariants::PropertyId;
-use std::hash::Hash;
 
 /// To look up a state costs as much as the steps of a tick.
 const TICKS_PER_LOOKUP: u64 = 4;
@@ -25,10 +20,11 @@ pub(in crate::progress) struct Recovery {
     pub ticks: u64,
     pub target: Option<usize>,
     pub had_too_few_fit: bool,
+    pub timeout: Option<Timeout>,
 }
 
 /// The client of [`Recovery::serve`].
-#[derive(Default, Hash)]
+#[derive(Default)]
 struct Client {
     attempts: u64,
     /// The attempts that have outlasted every timer.
@@ -39,7 +35,7 @@ struct Client {
 }
 
 /// The number of ticks that a client waits for an answer.
-struct Timeout {
+struct Patience {
     first: u64,
     full: u64,
 }
@@ -51,7 +47,7 @@ impl Recovery {
         let down = kept_down(driver.world());
         if !down.is_empty() {
             self.serve(driver)?;
-            if !driver.state.service.is_complete() {
+            if !driver.requests().service().is_complete() {
                 // The voters may have changed meanwhile, and a node may have learned that it has to recover.
                 let out = down | impaired(simulator, driver.world());
                 if driver.world().is_within(simulator, simulator.serves_without, out) {
@@ -70,42 +66,38 @@ impl Recovery {
         Ok(None)
     }
 
-    /// Sets the clock to 0, and forgets earlier answers. Returns the number of rounds that a client would try.
+    /// Begins a phase. Returns the number of rounds that a client would try.
     pub fn begin(&mut self, driver: &mut Driver<'_>) -> u64 {
-        let World { hosts, shared, .. } = driver.executor.world();
-        shared.now = 0;
-        for host in hosts {
-            host.timers.set.iter_mut().for_each(|timer| timer.due = timer.ticks.into());
-        }
-        driver.state.service = Service::from_now(&shared.clients, driver.simulator.has_reads);
+        driver.begin_phase();
         self.ticks = 0;
         self.target = None;
         // A protocol may repair one entry of a log in each round.
-        RECOVERY_ROUNDS + 2 * u64::from(shared.clients.writes)
+        RECOVERY_ROUNDS + 2 * u64::from(driver.world().shared.clients.writes)
     }
 
     /// Waits without clients, until no node lacks an entry that another one knows to be committed. Readers of
     /// committed values need the HW too.
     fn catch_up(&mut self, driver: &mut Driver<'_>) -> Result<Option<Stall>, Halt> {
         let mut rounds = self.begin(driver);
-        let mut next_round = 0;
+        let began = driver.now();
+        let mut next_round = began;
         while let Some(stall) = self.find_lag(driver) {
-            let now = driver.world().shared.now;
+            let now = driver.now();
             if now >= next_round {
                 if rounds == 0 {
-                    self.ticks = now;
+                    self.ticks = now - began;
                     return Ok(Some(stall));
                 }
                 driver.supervise()?;
                 rounds -= 1;
-                next_round = now + Timeout::of(driver).full;
+                next_round = now + Patience::of(driver).full;
             }
-            tick_until_step(driver, next_round)?;
+            driver.tick_until_step(next_round)?;
         }
         Ok(None)
     }
 
-    fn find_lag(&mut self, driver: &mut Driver<'_>) -> Option<Stall> {
+    fn find_lag(&mut self, driver: &Driver<'_>) -> Option<Stall> {
         let simulator = driver.simulator;
         let replicas = Replicas::of(simulator, driver.world());
         if let Some((nodes, best)) = replicas.lagging(replicas.raise(&mut self.target)) {
@@ -121,67 +113,60 @@ impl Recovery {
     /// Lets clients try until they are served and, if all nodes are up, all have caught up.
     pub fn serve(&mut self, driver: &mut Driver<'_>) -> Result<(), Halt> {
         let rounds = self.begin(driver);
+        let began = driver.now();
         let mut client = Client::default();
         while client.rounds <= rounds && !self.check_end_unless(driver, Replicas::may_diverge) {
-            let now = driver.world().shared.now;
-            let service = driver.state.service;
+            let now = driver.now();
+            let service = driver.requests().service();
             // The read comes first, because a write would hide a lost one. Some protocols serve reads only after a write.
             let is_read = !service.is_read && (service.is_written || client.attempts < rounds / 8);
             if now < client.next_attempt && client.was_read == Some(is_read) {
-                tick_until_step(driver, client.next_attempt)?;
-                self.end_if_known(driver, &client)?;
+                driver.tick_until_step(client.next_attempt)?;
+                if (driver.now() - began).is_multiple_of(TICKS_PER_LOOKUP) {
+                    self.end_if_known(driver, &client)?;
+                }
                 continue;
             }
             driver.supervise()?;
-            if is_read || !driver.state.service.is_read && client.rounds < rounds / 8 {
+            if is_read || !driver.requests().service().is_read && client.rounds < rounds / 8 {
                 client.ask(driver, RequestKind::READ)?;
             }
-            if !is_read && !driver.state.service.is_written {
+            if !is_read && !driver.requests().service().is_written {
                 client.ask(driver, RequestKind::WRITE)?;
             }
             client.was_read = Some(is_read);
-            client.back_off(now, &Timeout::of(driver));
+            client.back_off(now, &Patience::of(driver));
         }
-        self.ticks = driver.world().shared.now;
+        self.ticks = driver.now() - began;
         Ok(())
     }
 
     /// Ends the last phase if the executor knows its rest.
     fn end_if_known(&self, driver: &mut Driver<'_>, client: &Client) -> Result<(), Halt> {
-        if driver.simulator.stress != Stress::None {
+        if driver.simulator.stress != Stress::None || !kept_down(driver.world()).is_empty() {
             return Ok(());
         }
-        let Driver { executor, state, .. } = driver;
-        let world = executor.world();
-        if !world.shared.now.is_multiple_of(TICKS_PER_LOOKUP) || !kept_down(world).is_empty() {
-            return Ok(());
-        }
-        let position = |words: &mut Words| {
-            // Two draws stand for the state of the dice.
-            let mut dice = state.dice.clone();
-            let draws = [(); 2].map(|()| dice.below(u32::MAX));
-            (draws, state.service, state.budget.messages, client).hash(words);
-            (self.target, self.had_too_few_fit).hash(words);
-        };
-        if executor.try_skip_rest(&position) { Err(Halt::Known) } else { Ok(()) }
+        let wait = client.next_attempt.saturating_sub(driver.now());
+        let client = (client.attempts, client.rounds, client.was_read);
+        driver.end_if_known(&(wait, client, self.target, self.had_too_few_fit))
     }
 
     /// Raises the target, and returns whether the cluster has recovered.
-    pub fn check_end(&mut self, driver: &mut Driver<'_>) -> bool {
+    pub fn check_end(&mut self, driver: &Driver<'_>) -> bool {
         self.check_end_unless(driver, |_, _| false)
     }
 
     /// `doubt` is a reason to wait longer, although the replicas seem to have reached the target.
     fn check_end_unless(
         &mut self,
-        driver: &mut Driver<'_>,
+        driver: &Driver<'_>,
         doubt: fn(&Replicas, usize) -> bool,
     ) -> bool {
-        if !driver.state.service.is_complete() {
+        if !driver.requests().service().is_complete() {
             return false;
         }
         let simulator = driver.simulator;
-        let world = &*driver.world();
+        let world = driver.world();
         if simulator.excepts(PropertyId::Recovery) || !kept_down(world).is_empty() {
             return true;
         }
@@ -212,22 +197,23 @@ impl Client {
         Ok(())
     }
 
-    fn back_off(&mut self, now: u64, timeout: &Timeout) {
-        let wait = (timeout.first << (self.attempts / 4).min(16)).min(timeout.full);
+    fn back_off(&mut self, now: u64, patience: &Patience) {
+        let wait = (patience.first << (self.attempts / 4).min(24)).min(patience.full);
         self.attempts += 1;
-        self.rounds += u64::from(wait == timeout.full);
+        self.rounds += u64::from(wait == patience.full);
         self.next_attempt = now + wait;
     }
 }
 
-impl Timeout {
+impl Patience {
     /// The longest timer may be an idle one, such as that of retention, so the first wait depends on the shortest.
-    fn of(driver: &mut Driver<'_>) -> Self {
+    /// It is never longer than a timer can be, whatever the model states.
+    fn of(driver: &Driver<'_>) -> Self {
         let least = driver.simulator.stated_timeout();
-        let timers = driver.world().hosts.iter().flat_map(|host| &host.timers.set);
-        let lengths = timers.map(|timer| u64::from(timer.ticks)).filter(|&ticks| ticks > 0);
+        let lengths =
+            driver.world().timers().map(|timer| u64::from(timer.ticks)).filter(|&ticks| ticks > 0);
         let shortest = lengths.clone().min().unwrap_or(0);
         let longest = lengths.max().unwrap_or(0);
-        Self { first: least.max(16 * shortest), full: least.max(2 * longest) }
+        Self { first: least.min(u16::MAX.into()).max(16 * shortest), full: least.max(2 * longest) }
     }
 }

@@ -1,0 +1,31 @@
+//! What to do about a load that was not tested.
+
+use crate::api::call::Call;
+use crate::progress::effort::DENSE_TICKS_MAX;
+use crate::progress::{Bounds, Timeout};
+use crate::world::setup::Setup;
+
+/// Names a timeout that is too long for a dense load, and its remedy. `None` if it is short enough.
+pub(crate) fn of_long_timeout(setup: &Setup, Timeout { ticks, timer }: Timeout) -> Option<String> {
+    let most = Bounds::timeout_within(DENSE_TICKS_MAX);
+    let (cause, remedy) = match timer {
+        _ if ticks <= most => return None,
+        Some(name) => (
+            format!("the timer {name:?} has {ticks} ticks"),
+            format!("shorten the timers, or if this one is idle, state {}", Call::LONGEST_TIMEOUT),
+        ),
+        None if setup.longest_timeout.is_some_and(|it| u64::from(it) == ticks) => (
+            format!("the stated longest timeout has {ticks} ticks"),
+            "shorten it together with the timers".into(),
+        ),
+        None if setup.stated_timeout() == ticks => (
+            format!("`recovery_ticks` implies a timeout of {ticks} ticks"),
+            "lower it, and shorten the timers".into(),
+        ),
+        None => (
+            format!("the latency implies a timeout of {ticks} ticks"),
+            "shorten it together with the timers".into(),
+        ),
+    };
+    Some(format!("{cause}, but a load allows at most {most}; {}", setup.translated(remedy)))
+}
