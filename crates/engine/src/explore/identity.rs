@@ -43,7 +43,10 @@ impl Identity {
     ) -> Self {
         let mut parameters = Vec::new();
         for one in &model.own_parameters() {
-            parameters.push((one.name(), one.get(model), one.is_usual(model)));
+            let value = one.get(model);
+            let may_be_missing =
+                one.is_usual(model) || one.in_earlier_recoveries.as_ref() == Some(&value);
+            parameters.push((one.name(), value, may_be_missing));
         }
         let rules = model.own_rules().iter().map(Rule::name).collect();
         let (name, title, without) = (model.name(), model.title(), rules_off(model));

@@ -94,7 +94,10 @@ impl Origin {
         for parameter in model.own_parameters() {
             let text = self.0["parameters"].get(parameter.name()).and_then(Value::as_str);
             let value = text.and_then(|text| serde_json::from_str(text).ok());
-            if let Some(value) = value.or_else(|| parameter.former()) {
+            if let Some(value) = value
+                .or_else(|| parameter.former())
+                .or_else(|| parameter.in_earlier_recoveries.clone())
+            {
                 let set = parameter.set(&mut model, &value);
                 set.map_err(|reason| BadParameter::new(parameter.name(), reason))?;
             }

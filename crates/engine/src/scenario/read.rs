@@ -237,7 +237,9 @@ fn add_earlier_recovery<M>(all: &[Parameter<M>], given: &mut Map<String, Value>)
 fn add_former_values<M>(all: &[Parameter<M>], given: &mut Map<String, Value>, is_finding: bool) {
     // Release ef8a4939 also omitted a former value when it shrank such a run with a stress.
     let is_key = |it: &&Parameter<M>| {
-        given.contains_key(it.name()) && !(is_finding && it.needs_second_phase)
+        given.contains_key(it.name())
+            && !(is_finding && it.needs_second_phase)
+            && it.in_earlier_recoveries.is_none()
     };
     let keys: Vec<_> = all.iter().filter(is_key).map(Parameter::name).collect();
     let is_complete = is_complete(all, given);

@@ -3,6 +3,7 @@
 //! The clients never pause. In a pause, the follower may catch up, join the ISR, and rightly delay the next write.
 
 use super::liveness_test::{End, LivenessTest};
+use super::load::can_be_dense;
 use crate::progress::Reason;
 use crate::progress::clients::TimedClients;
 use crate::progress::driver::slow_delay;
@@ -19,6 +20,11 @@ pub(super) fn compare(test: &mut LivenessTest<'_, '_>, workload: Workload) -> Re
     let clients = &mut TimedClients::start(test.driver, workload);
     // The clients before these may have paused.
     test.settle_anew();
+    if !can_be_dense(test) {
+        // Such a load has ended early, so the follower may have only just left the ISR.
+        let end = test.healthy.now + test.healthy.bounds.window;
+        run_until(test, clients, &|test, _| test.healthy.now >= end)?;
+    }
     measure(test, clients, &|_| false)?;
     // Most runs are so quick and even that they need no baseline run.
     if clients.waits().all(|it| it.longest <= bound(it.shortest.min(round_trip))) {

@@ -7,8 +7,9 @@ use crate::progress::effort::{DENSE_TICKS_MAX, ROUNDS_MAX};
 use crate::progress::judge::{Failure, Window};
 use crate::progress::plan::Workload;
 
-/// If the timers are too long for a dense load, each attempt is dense for these ticks, and then thin.
-const BRIEF_TICKS: u64 = 256;
+/// If the timers are too long for a dense load, each attempt is dense for these ticks, so that requests overlap. It is
+/// thin from then on.
+const BRIEF_TICKS: u64 = 64;
 
 pub(super) struct Load {
     pub workload: Workload,

@@ -62,10 +62,10 @@ impl Halt {
         Some(match self {
             Self::Limit(limit) => limit,
             Self::NoSteps => lasting(format!(
-                "recovery has used up its {}; if it needs more, raise {}",
+                "recovery has used up its {}; if it needs more, raise the model's recovery budget by {}",
                 counted(setup.recovery_steps, "step"),
                 if setup.is_hosted {
-                    "the model's `recovery_budget`"
+                    "`recovery_budget`"
                 } else {
                     "`.with_recovery_budget(steps, messages)`"
                 }

@@ -31,7 +31,7 @@ impl Revision {
                 Ok(())
             },
         );
-        let parameter = parameter.of(Scope::Files).quiet().of_second_phase();
+        let parameter = parameter.of(Scope::Files).quiet();
         parameter.usually(Self::default() as u8).in_earlier_recoveries(Self::First as u8)
     }
 }
