@@ -6,8 +6,8 @@
 use super::liveness_test::{End, LivenessTest, Played};
 use super::load::{Attempt, Load, can_be_dense};
 use super::{baseline, sequential};
-use crate::progress::Reason;
 use crate::progress::plan::{Revision, Workload};
+use crate::progress::{Bounds, Reason};
 
 pub(super) fn play(test: &mut LivenessTest<'_, '_>, workload: Workload) -> Played {
     let load = &mut Load::new(workload);
@@ -64,7 +64,7 @@ fn serve(test: &mut LivenessTest<'_, '_>, load: &mut Load) -> Result<Ending, End
         if let Some(reason) = load.limit() {
             return Ok(Ending::GivenUp(reason));
         }
-        if is_earlier_finding && !can_be_dense(test) && !attempt.window.is_final {
+        if is_earlier_finding && !attempt.window.is_final && was_too_long_to_be_dense(test) {
             return serve_when_settled(test, load);
         }
         load.tick(test, &mut attempt)?;
@@ -111,6 +111,12 @@ fn serve(test: &mut LivenessTest<'_, '_>, load: &mut Load) -> Result<Ending, End
             }
         }
     }
+}
+
+/// Whether the release of an earlier finding has let the nodes settle without a load.
+fn was_too_long_to_be_dense(test: &LivenessTest<'_, '_>) -> bool {
+    let Bounds { settle, answer, .. } = Bounds::new(None, test.healthy.bounds.timeout, 0);
+    !can_be_dense(test) || settle + answer > test.effort().postponing_rounds
 }
 
 /// No failure counts before the nodes have settled, so the clients can save their effort until then.
