@@ -20,7 +20,7 @@ def highwater(tmp_path):
 
     def run(code, arguments, program=None):
         command = [os.environ.get("HIGHWATER", "highwater"), *arguments.split()]
-        if "--threads" not in arguments:
+        if "--threads" not in arguments and not arguments.startswith(("replay", "report")):
             command.append("--threads=1")
         if program:
             command += ["--program", shlex.join([sys.executable, str(program)])]

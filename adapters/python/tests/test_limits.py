@@ -46,7 +46,7 @@ options = {{f"o{{it}}": Option("A setting", 0, values=range({values})) for it in
 serve(Replica, "it", nodes=1, claims=["clients", "without-reads"], options=options)
 """
 
-LOAD = "search --sequences 2 --ops 1..1 --stress steady-writes"
+LOAD = "search --ops 1..1 --stress steady-writes"
 
 
 @pytest.fixture
@@ -66,16 +66,17 @@ def run(highwater: Run, tmp_path: Path) -> Run:
     ],
 )
 def test_an_untested_load_names_its_cause(run: Run, declared: str, cause: str) -> None:
-    text = run(0, LOAD, BATCHING.format(declared=declared))
+    text = run(0, f"{LOAD} --sequences 2", BATCHING.format(declared=declared))
     assert "NOT TESTED: responsive" in text
     assert re.search(f"NOT JUDGED in 2 sequences: .*\n  {cause}, but .* 341; shorten", text)
 
 
 def test_merged_shards_have_the_remedy_of_the_whole(run: Run, tmp_path: Path) -> None:
     program = BATCHING.format(declared="")
+    search = f"{LOAD} --sequences 128 --json"
     for shard in "12":
-        (tmp_path / shard).write_text(run(0, f"{LOAD} --json --shard {shard}/2", program))
-    whole = json.loads(run(0, f"{LOAD} --json", program))["coverage"]
+        (tmp_path / shard).write_text(run(0, f"{search} --shard {shard}/2", program))
+    whole = json.loads(run(0, search, program))["coverage"]
     assert whole["remedies"]
     assert json.loads(run(0, "report merge 1 2 --json", program))["coverage"] == whole
 

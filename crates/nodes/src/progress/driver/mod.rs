@@ -43,6 +43,8 @@ pub(super) struct Driver<'r> {
 /// What a driver knows besides the cluster.
 #[derive(Clone)]
 struct State {
+    /// The clock. The cluster has a copy, from which its timers count.
+    now: u64,
     budget: Budget,
     /// Has a fixed seed, so that recovery depends only on the cluster.
     dice: Dice,
@@ -51,6 +53,8 @@ struct State {
     delays: Delays,
     /// That of the last leader.
     quorum: Option<Quorum>,
+    /// The node that has led last, which most likely still does.
+    last_leader: Id,
     /// Number of steps so far, other than waits.
     busy_steps: u32,
     /// The time by which the nodes' clocks lag the ticks. A timer moves them too, but a wait only by whole ticks.
@@ -63,12 +67,14 @@ impl<'r> Driver<'r> {
         let world = executor.world_mut();
         world.shared.now = 0;
         let state = State {
+            now: 0,
             budget: Budget::new(&simulator, world),
             dice: Dice::new(0, 0),
             requests: Requests::new(&world.shared.clients),
             outage: Outage::default(),
             delays: Delays::new(Latency::ONE_TICK),
             quorum: None,
+            last_leader: Id::new(0),
             busy_steps: 0,
             clock_lag: 0,
         };
@@ -123,27 +129,30 @@ impl<'r> Driver<'r> {
     }
 
     /// Draws the choice of a step, takes it, and counts it against the budget.
-    fn take(&mut self, mut step: Step) -> Result<Effects, Halt> {
+    fn take(&mut self, step: Step) -> Result<(), Halt> {
+        self.take_with(step, &mut Effects::default())
+    }
+
+    #[inline]
+    fn take_with(&mut self, mut step: Step, effects: &mut Effects) -> Result<(), Halt> {
         self.simulator.draw_choice(&mut step, &mut self.state.dice);
-        let effects = self.apply(&step)?;
+        self.apply(&step, effects)?;
         budget::spend(self)?;
         self.state.busy_steps += u32::from(!matches!(step, Step::Wait { .. }));
-        Ok(effects)
+        Ok(())
     }
 
     /// Every step passes through here.
     #[inline]
-    fn apply(&mut self, step: &Step) -> Result<Effects, Halt> {
-        let now = self.now() + u64::from(matches!(step, Step::Tick));
-        let mut effects = Effects::default();
-        if let Outcome::Halted(limit) = self.executor.apply(step, &mut effects) {
+    fn apply(&mut self, step: &Step, effects: &mut Effects) -> Result<(), Halt> {
+        self.state.now += u64::from(matches!(step, Step::Tick));
+        let now = self.state.now;
+        if let Outcome::Halted(limit) = self.executor.apply(step, effects) {
             return Err(Halt::Limit(limit));
         }
-        let shared = &self.executor.world().shared;
-        assert!(shared.now == now, "a step has moved the clock of the recovery");
-        self.state.requests.follow(step, &effects, now);
-        assert!(self.state.requests.covers(&shared.clients), "a request is missing in the log");
-        Ok(effects)
+        assert!(self.world().shared.now == now, "a step has moved the clock of the recovery");
+        self.state.requests.follow(step, effects, now);
+        Ok(())
     }
 
     /// Makes a new request, for which `client` waits.
@@ -154,8 +163,13 @@ impl<'r> Driver<'r> {
         client: Option<usize>,
     ) -> Result<Effects, Halt> {
         let step = kind.step(node, &self.world().shared.clients).ok_or(Halt::NoNumbers)?;
-        self.state.requests.sender = client;
-        self.take(step)
+        let (request, level) = step.request().expect("the step makes a request");
+        self.state.requests.add(Sent { client, ..Sent::new(request, level, node, self.now()) });
+        let mut effects = Effects::default();
+        self.take_with(step, &mut effects)?;
+        let is_logged = self.state.requests.covers(&self.world().shared.clients);
+        assert!(is_logged, "a request is missing in the log");
+        Ok(effects)
     }
 
     /// The node that the controller has elected, or that leads.
@@ -174,7 +188,7 @@ impl<'r> Driver<'r> {
     /// Starts nodes again that have stopped themselves, as a supervisor would.
     pub fn supervise(&mut self) -> Result<(), Halt> {
         let stopped = self.world().shared.stopped();
-        stopped.iter().try_for_each(|node| self.take(Step::Restart { node, choice: 0 }).map(drop))
+        stopped.iter().try_for_each(|node| self.take(Step::Restart { node, choice: 0 }))
     }
 
     pub fn inject(&mut self, node: Id, fault: NodeFault) -> Result<(), Halt> {
@@ -192,7 +206,7 @@ impl<'r> Driver<'r> {
             self.keep_fault(node, fault);
             self.executor.note_outage(self.state.outage);
         }
-        steps.into_iter().try_for_each(|step| self.take(step).map(drop))
+        steps.into_iter().try_for_each(|step| self.take(step))
     }
 
     /// Lets a fault of the run outlast [`Self::end_other_faults`].
@@ -203,7 +217,7 @@ impl<'r> Driver<'r> {
     /// Heals all links, and brings up the nodes without a lasting fault.
     pub fn end_other_faults(&mut self) -> Result<(), Halt> {
         let steps = healing::steps(self.world(), self.state.outage.nodes());
-        steps.iter().try_for_each(|step| self.apply(step).map(drop))
+        steps.iter().try_for_each(|step| self.apply(step, &mut Effects::default()))
     }
 
     pub fn heal(&mut self) -> Result<(), Halt> {

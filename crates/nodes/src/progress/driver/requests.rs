@@ -53,8 +53,6 @@ pub(in crate::progress) struct Requests {
     writer: Id,
     served_at: Option<u64>,
     service: Service,
-    /// The client of the next request.
-    pub(super) sender: Option<usize>,
 }
 
 /// Whether a read and a write have succeeded since some moment.
@@ -135,16 +133,12 @@ impl Requests {
             writer: Id::new(0),
             served_at: None,
             service: Service::default(),
-            sender: None,
         }
     }
 
-    /// Call it after each step.
+    /// Notes the answers of a step, and the requests that it has lost.
     #[inline]
     pub fn follow(&mut self, step: &Step, effects: &Effects, now: u64) {
-        if let Some(((request, level), node)) = step.request().zip(step.node()) {
-            self.add(Sent { client: self.sender, ..Sent::new(request, level, node, now) });
-        }
         for (_, request, answer) in &effects.answers {
             self.answer(*request, answer, now);
         }
@@ -186,7 +180,7 @@ impl Requests {
         self.answered.push(sent);
     }
 
-    /// Whether it has the newest request that the cluster has open. The steps before have checked the others.
+    /// Whether it has the newest request that the cluster has open. Earlier calls have checked the others.
     #[inline]
     pub(super) fn covers(&self, clients: &Clients) -> bool {
         clients.newest().is_none_or(|newest| self.open.iter().rev().any(|it| it.request == newest))

@@ -56,14 +56,14 @@ fn can_arrive(world: &World, message: &InFlight) -> bool {
 
 impl Driver<'_> {
     /// The ticks since the recovery began.
-    #[inline]
-    pub fn now(&self) -> u64 {
-        self.world().shared.now
+    pub const fn now(&self) -> u64 {
+        self.state.now
     }
 
     /// Moves the clock. Besides this, only the tick of a simulation does.
     pub(super) fn pass(&mut self, ticks: u64) {
-        self.executor.world_mut().shared.now += ticks;
+        self.state.now += ticks;
+        self.executor.world_mut().shared.now = self.state.now;
     }
 
     /// Begins a phase: each timer gets its whole length again, and earlier answers no longer count as service.
@@ -82,7 +82,7 @@ impl Driver<'_> {
         let timer = &mut world.hosts[setup.host_index(node)].timers.set[index];
         timer.due = timer.due.min(world.shared.now);
         let step = world.timeout(setup, node, index);
-        self.take(step).map(drop)
+        self.take(step)
     }
 
     /// Of the healthy nodes alone: a node that is cut off may back off for ever.
@@ -114,7 +114,7 @@ impl Driver<'_> {
     pub fn tick(&mut self, has_jitter: bool) -> Result<(), Halt> {
         let schedule = self.schedule();
         if self.simulator.factories.simulation.is_some() {
-            return self.take(Step::Tick).map(drop);
+            return self.take(Step::Tick);
         }
         self.pass(1);
         if self.world().shared.clocks.is_some() {

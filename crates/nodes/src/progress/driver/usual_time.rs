@@ -6,6 +6,7 @@
 use super::{Driver, Halt};
 use crate::progress::plan::Revision;
 use crate::{Id, Step};
+use std::iter::once;
 
 impl Driver<'_> {
     /// Passes ticks up to the first one with a step, or up to `latest`.
@@ -22,7 +23,7 @@ impl Driver<'_> {
     /// Delivers the messages in flight, and fires the timers that are due. Skips idle time, up to `latest`.
     fn tick_or_skip(&mut self, latest: u64) -> Result<(), Halt> {
         if self.simulator.factories.simulation.is_some() {
-            return self.take(Step::Tick).map(drop);
+            return self.take(Step::Tick);
         }
         let in_flight = self.deliverable();
         let mut ticks = 1;
@@ -42,26 +43,37 @@ impl Driver<'_> {
             return Ok(());
         }
         let setup = self.simulator.setup;
-        if self.simulator.revision != Revision::First
-            && self.world().leader(self.simulator).is_some()
-        {
+        if self.simulator.revision != Revision::First && self.has_leader() {
             setup.ids().try_for_each(|node| self.fire_all_due(node))
         } else {
             setup.ids().try_for_each(|node| self.fire_one_late(node))
         }
     }
 
+    /// It is asked in most ticks, so it takes few views.
+    fn has_leader(&mut self) -> bool {
+        let world = self.world();
+        let leads = |&node: &Id| world.log(self.simulator, node).is_some_and(|log| log.leads);
+        let last = self.state.last_leader;
+        let others = Id::all(self.simulator.nodes).filter(|&node| node != last);
+        let mut up = once(last).chain(others).filter(|node| !world.shared.down.contains(node));
+        let leader = up.find(leads);
+        self.state.last_leader = leader.unwrap_or(last);
+        leader.is_some()
+    }
+
     /// A timer of 0 ticks may set itself for ever, so this fires at most as many as the node has.
     fn fire_all_due(&mut self, node: Id) -> Result<(), Halt> {
         let setup = self.simulator.setup;
         let host = setup.host_index(node);
-        for _ in 0..self.world().hosts[host].timers.set.len() {
-            let world = self.world();
+        let mut world = self.world();
+        for _ in 0..world.hosts[host].timers.set.len() {
             let mut timers = world.hosts[host].timers.set.iter();
             match timers.position(|it| it.due <= self.now() && world.can_fire(setup, node, it)) {
                 Some(index) => self.fire(node, index)?,
                 None => break,
             }
+            world = self.world();
         }
         Ok(())
     }
