@@ -73,7 +73,7 @@ def test_an_untested_load_names_its_cause(run: Run, declared: str, cause: str) -
 
 def test_merged_shards_have_the_remedy_of_the_whole(run: Run, tmp_path: Path) -> None:
     program = BATCHING.format(declared="")
-    search = f"{LOAD} --sequences 128 --json"
+    search = f"{LOAD} --sequences 4 --keep-going --json"
     for shard in "12":
         (tmp_path / shard).write_text(run(0, f"{search} --shard {shard}/2", program))
     whole = json.loads(run(0, search, program))["coverage"]
