@@ -13,7 +13,7 @@ fn the_first_rung_is_proved() {
         "No invariant is violated with 3 brokers, 1 write and 1 decision, however messages are delayed, lost, \
          duplicated or reordered (unlike the defaults: leases 0).\n",
         "reached with 3 brokers: a message from an earlier epoch arrives; two nodes lead at once",
-        "a restarted node leads; a restarted node joins the ISR\nLEFT OUT",
+        "a restarted node joins the ISR; a node truncates its log after two elections\nLEFT OUT",
         "LEFT OUT: progress (recovery, load, failover), clocks, any read, any process crash,",
         "NOT TESTED: linearizable-read-below-hw",
     ];
@@ -21,6 +21,17 @@ fn the_first_rung_is_proved() {
         text.starts_with("exhausted: clean") && lines.iter().all(|it| text.contains(it)),
         "{text}"
     );
+}
+
+/// The exact search alone has 468,898 states. The boxes need a false alarm, and then track proposals.
+#[test]
+fn boxes_prove_two_elections_on_three_brokers() {
+    let json = run(&format!("{EXPLORE} --operations write=1,decision=2,weak=0 --json"), 0).json();
+    let rung = &json["rungs"][0];
+    let [boxes, states] = ["boxes", "states"].map(|it| rung[it].as_u64().unwrap());
+    assert!(boxes > 0 && states < 400_000, "{rung}");
+    let truncation = "a node truncates its log after two elections".into();
+    assert!(rung["reached"].as_array().unwrap().contains(&truncation), "{rung}");
 }
 
 #[test]
@@ -121,6 +132,7 @@ fn the_sentence_names_each_unusual_setting() {
 fn weak_requests_have_a_bound_of_their_own() {
     let [none, one, both, free] = [",weak=0", ",weak=1", ",weak=2", ""].map(|weak| {
         let json = run(&format!("{EXPLORE} --nodes 2 --operations write=2{weak} --json"), 0).json();
+        assert_eq!(json["rungs"][0]["boxes"], 0, "the exact search proves such a small rung");
         json["rungs"][0]["states"].as_u64().unwrap()
     });
     assert!(none < one && one < both && one < free, "{none} {one} {both} {free}");

@@ -152,3 +152,60 @@ def test_a_proof_names_the_requests_that_never_succeed(highwater, tmp_path):
     )
     text = highwater(0, "explore --any-network --operations write=1,read=1", "one.py")
     assert "NEVER SUCCEEDED: any read\n" in text
+
+
+GOSSIP = """\
+import os, time
+from highwater import *
+class Replica(Node):
+    def start(self, disk):
+        self.sides, self.dial = 0, 0
+        if self.id == 1:
+            self.set_timer("left", 1)
+            self.set_timer("right", 1)
+    def left(self): self.tell(1)
+    def right(self): self.tell(2)
+    def tell(self, side):
+        if self.sides == 0 or {wavers}:
+            self.sides = side
+            self.send(2, "side", side=side)
+    def on_side(self, sender, side):
+        self.sides |= side
+        if self.sides == 3:
+            print("both sides", flush=True)
+            {harm}
+    def write(self, value):
+        self.acknowledge(value)
+        if self.id == 1: self.set_timer("turn", 1)
+    def turn(self):
+        self.dial = (5 * self.dial + 3) % 128
+        self.set_timer("turn", 1)
+serve(Replica, "gossip", nodes=2, claims=["clients", "without-reads"])
+"""
+
+
+@pytest.mark.parametrize(
+    ("harm", "code"),
+    [
+        ("assert False", 1),
+        ("os._exit(9)", 1),
+        ("time.sleep(99)", 3),
+        ("self.set_timer('turn', -1)", 2),
+    ],
+)
+def test_a_state_that_no_run_reaches_is_no_finding(highwater, tmp_path, monkeypatch, harm, code):
+    """Only in a box can the second node hear of both sides, unless the first one wavers.
+
+    The dial gives the exact search so much work that the boxes begin.
+    """
+    monkeypatch.setenv("HIGHWATER_STDERR", "1")
+    command = "explore --any-network --operations write=1"
+    (tmp_path / "gossip.py").write_text(GOSSIP.format(wavers=False, harm=harm))
+    text = highwater(0, command, "gossip.py")
+    assert "no-panic holds with" in text
+    assert "both sides" in text
+    assert "has also failed" not in text
+    (tmp_path / "gossip.py").write_text(GOSSIP.format(wavers=True, harm=harm))
+    if "sleep" in harm:
+        monkeypatch.setenv("HIGHWATER_STEP_SECONDS", "5")
+    highwater(code, command, "gossip.py")

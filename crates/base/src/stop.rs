@@ -38,6 +38,7 @@ pub(crate) struct Limits {
     cut_at: Option<Instant>,
     cut_after_request: Duration,
     is_fallible: bool,
+    is_tentative: bool,
 }
 
 /// The payload with which [`check`] and [`fail`] unwind.
@@ -47,8 +48,13 @@ pub(crate) enum CutOff {
 }
 
 impl Limits {
-    const NONE: Self =
-        Self { deadline: None, cut_at: None, cut_after_request: Duration::MAX, is_fallible: false };
+    const NONE: Self = Self {
+        deadline: None,
+        cut_at: None,
+        cut_after_request: Duration::MAX,
+        is_fallible: false,
+        is_tentative: false,
+    };
 
     pub(crate) fn present() -> Self {
         LIMITS.get()
@@ -130,7 +136,8 @@ pub fn for_another_thread<T>(work: impl FnOnce() -> T) -> impl FnOnce() -> T {
 
 /// Runs `work` to its end, whatever the time is.
 pub fn exempt<T>(work: impl FnOnce() -> T) -> T {
-    Limits { is_fallible: LIMITS.get().is_fallible, ..Limits::NONE }.during(work)
+    let Limits { is_fallible, is_tentative, .. } = LIMITS.get();
+    Limits { is_fallible, is_tentative, ..Limits::NONE }.during(work)
 }
 
 /// Returns the result of `work`, or `None` if it takes a step once time [is over](is_over).
@@ -194,6 +201,31 @@ pub fn fallible<T>(work: impl FnOnce() -> T) -> Option<T> {
 pub fn fail(why: &str) {
     if cfg!(panic = "unwind") && LIMITS.get().is_fallible {
         FAILURE.get_or_init(|| why.into());
+        resume_unwind(Box::new(CutOff::ByFailure));
+    }
+}
+
+/// Returns the result of `work`, or `None` if it [gives up](give_up) or is cut off. Its steps may be in no real run.
+#[doc(hidden)]
+pub fn tentatively<T>(work: impl FnOnce() -> T) -> Option<T> {
+    let limits = Limits { is_tentative: true, ..LIMITS.get() };
+    match limits.during(|| catch_unwind(AssertUnwindSafe(work))) {
+        Ok(result) => Some(result),
+        Err(payload) if payload.is::<CutOff>() => None,
+        Err(payload) => resume_unwind(payload),
+    }
+}
+
+/// Whether this thread works [`tentatively`].
+#[doc(hidden)]
+pub fn is_tentative() -> bool {
+    LIMITS.get().is_tentative
+}
+
+/// Leaves [`tentatively`], and blames nobody. Elsewhere it returns.
+#[doc(hidden)]
+pub fn give_up() {
+    if is_tentative() {
         resume_unwind(Box::new(CutOff::ByFailure));
     }
 }

@@ -16,7 +16,7 @@ pub struct Task<'t> {
     pub fixed: Fixed,
     /// Whether the ladder goes on beyond its default rungs.
     pub climbs_on: bool,
-    /// The most states of one rung.
+    /// The most states of one rung, and the most boxes.
     pub states_max: u64,
     /// The most bytes of the process.
     pub memory_max: u64,
@@ -77,8 +77,10 @@ pub struct Rung {
     pub growth: Option<String>,
     /// Whether it is proved, and no other proved rung includes it.
     pub is_largest: bool,
-    /// Number of states.
+    /// Number of states that the exact search has visited.
     pub states: u64,
+    /// Number of boxes, each of which stands for many states. A small rung needs none.
+    pub boxes: u64,
     /// The properties whose premise has held.
     pub tested: Selection,
     /// The parameters and rules that differ from the model's defaults, and that `cluster` does not name.
@@ -105,6 +107,7 @@ impl Default for Rung {
             growth: None,
             is_largest: false,
             states: 0,
+            boxes: 0,
             tested: Selection::NONE,
             settings: Vec::new(),
             reached: Vec::new(),

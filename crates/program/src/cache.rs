@@ -32,9 +32,10 @@ impl Cache {
         Some((reply, shard.hits.is_multiple_of((shard.hits / 8).next_power_of_two().min(512))))
     }
 
-    pub fn has(&self, key: u128) -> bool {
+    /// A cached answer, without counting its use.
+    pub fn get_quietly(&self, key: u128) -> Option<Arc<Reply>> {
         let shard = lock(&self.0[key as usize % SHARDS]);
-        shard.young.contains_key(&key) || shard.old.contains_key(&key)
+        shard.young.get(&key).or_else(|| shard.old.get(&key)).cloned()
     }
 
     pub fn insert(&self, key: u128, reply: &Arc<Reply>) {

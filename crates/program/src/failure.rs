@@ -20,6 +20,7 @@ pub(crate) fn fail(exit: Exit, why: &str) -> ! {
 
 /// The same, but otherwise it returns.
 pub(crate) fn cut_off(exit: Exit, why: &str) {
+    stop::give_up();
     FIRST.get_or_init(|| (exit, why.into()));
     stop::fail(why);
 }

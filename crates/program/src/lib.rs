@@ -60,7 +60,8 @@ fn run(Invocation { source, arguments }: Invocation) -> Result<ExitCode, String>
         Err(why) if exit == Exit::Violated.into() => failure::mention(&why),
         Err(why) => return Err(why),
     }
-    if program.variants.is_incomplete() && exit == Exit::Clean.into() {
+    if program.variants.iter().any(variants::Variants::is_incomplete) && exit == Exit::Clean.into()
+    {
         eprintln!(
             "NOT CHECKED: some of the nodes that differ only in the order of a set or by `is` (they are too many; run `search` too)"
         );

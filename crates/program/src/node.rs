@@ -7,6 +7,7 @@ use crate::json::{Name, NodeNumber, Opaque, without_tags};
 use crate::program::{Link, Program, Question, program};
 use crate::reply::{Effect, Message, Reply, Sent, View, values};
 use crate::variants::Edge;
+use highwater_base::stop;
 use highwater_engine::collections::Set;
 use highwater_engine::symmetry::digest;
 use highwater_nodes::{
@@ -197,7 +198,7 @@ impl Remote {
         let reply = program().step(question);
         let step = Arc::new(step);
         if *form == Form::ComparedState && hello.reports_hidden {
-            program().variants.add(own, || Edge {
+            program().variants[usize::from(stop::is_tentative())].add(own, || Edge {
                 states: [&step.state, &reply.state]
                     .map(|it| Some(digest(&(&step.cluster, it.as_ref()?)))),
                 step: step.clone(),

@@ -33,7 +33,8 @@ pub(crate) struct Program {
     pub form: Form,
     /// Number of paths that were compared with instances.
     compared: AtomicU64,
-    pub variants: Variants,
+    /// Those of real steps, and those of [tentative](stop::tentatively) ones.
+    pub variants: [Variants; 2],
     greeting: String,
     source: Source,
     /// Whether every cached answer is asked for again.
@@ -105,7 +106,7 @@ impl Program {
         Ok(PROGRAM.get_or_init(|| Self {
             form: Form::of(&hello, arguments),
             compared: AtomicU64::new(0),
-            variants: Variants::default(),
+            variants: Default::default(),
             hello,
             greeting,
             source,
@@ -163,6 +164,10 @@ impl Program {
         if let Some(why) = &reply.error {
             fail(Exit::BadInput, why);
         }
+        // The next such step would cost another process.
+        if reply.limit.is_some() || reply.is_death {
+            stop::give_up();
+        }
         if let Some(why) = &reply.limit {
             abandon_step(why);
             self.limit.get_or_init(|| why.clone());
@@ -180,7 +185,7 @@ impl Program {
     /// For a sample of paths, lets the program compare a step from a state with the same step of an instance that has
     /// had the earlier ones. `path` is a digest of them all. A difference is a failure.
     pub fn compare(&self, question: Question<'_>, path: u128, reorders: bool) {
-        let is_new = !self.cache.has(question.key);
+        let is_new = self.cache.get_quietly(question.key).is_none();
         // Comparing is slow, so the sample thins out as the exploration grows.
         let one_in = (self.compared.load(Relaxed) / 2048 + 1).pow(2) << if is_new { 0 } else { 4 };
         // Without this, the time for a node that never ends would be quadratic in its steps.
@@ -188,7 +193,10 @@ impl Program {
         let is_sampled = (path as u64).is_multiple_of(one_in)
             && (path >> 64).is_multiple_of(earlier.clone().count() as u128 / 64 + 1);
         let has_failed = || self.answer(question).failed.is_some();
-        if !is_sampled && !has_failed() || self.cache.has(!path) {
+        // A tentative comparison does not report its difference.
+        if !is_sampled && !has_failed()
+            || self.cache.get_quietly(!path).is_some_and(|it| it.error.is_none())
+        {
             return;
         }
         self.compared.fetch_add(1, Relaxed);

@@ -7,6 +7,7 @@ use crate::json::Opaque;
 use crate::program::program;
 use foldhash::{HashMap, HashSet};
 use highwater_base::parallel::lock;
+use highwater_base::stop;
 use std::collections::VecDeque;
 use std::fmt::Display;
 use std::sync::{Arc, Mutex};
@@ -46,12 +47,18 @@ struct Graph {
     due: VecDeque<Path>,
     repeats: usize,
     is_incomplete: bool,
+    /// Whether a comparison of [tentative](stop::tentatively) steps has failed, which voids all such steps.
+    has_failed: bool,
 }
 
 impl Variants {
     /// Notes a step with this key, and makes the comparisons that are due. A difference ends this process.
     pub fn add(&self, key: u128, edge: impl FnOnce() -> Edge) {
         let mut graph = lock(&self.0);
+        if graph.has_failed {
+            drop(graph);
+            return stop::give_up();
+        }
         if graph.known.contains(&key) {
             return;
         }
@@ -62,13 +69,21 @@ impl Variants {
         graph.known.insert(key);
         graph.add_edge(Arc::new(edge()));
         while let Some(path) = graph.due.pop_front() {
-            if highwater_base::stop::is_over() {
+            if stop::is_over() {
                 graph.is_incomplete = true;
                 return;
             }
             drop(graph);
-            let reply = program().compare_variant(path.iter().map(|it| &it.step), path[0].reorders);
+            let compare =
+                || program().compare_variant(path.iter().map(|it| &it.step), path[0].reorders);
+            let reply =
+                if stop::is_tentative() { stop::tentatively(compare) } else { Some(compare()) };
             graph = lock(&self.0);
+            let Some(reply) = reply else {
+                graph.has_failed = true;
+                drop(graph);
+                return stop::give_up();
+            };
             graph.is_incomplete |= reply.limit.is_some() || reply.failed.is_some();
             graph.add_variant(reply.hidden, &path);
         }

@@ -148,7 +148,7 @@ impl<'r, M: Checked> ProofReport<'r, M> {
         let mut all: Vec<_> = rungs.iter().filter(|it| it.is_largest && !it.is_idle).collect();
         sort::by_key(&mut all, |rung| {
             let cluster = rungs.iter().position(|it| it.cluster == rung.cluster);
-            (cluster, Reverse((rung.bounds.len(), rung.states)))
+            (cluster, Reverse((rung.bounds.len(), rung.boxes + rung.states)))
         });
         all.chunk_by(|one, other| one.cluster == other.cluster).map(<[_]>::to_vec).collect()
     }
@@ -172,7 +172,12 @@ impl<'r, M: Checked> ProofReport<'r, M> {
     pub(crate) fn effort(&self) -> String {
         let states: u64 = self.ladder.rungs.iter().map(|it| it.states).sum();
         let rungs = counted(self.ended(End::Proved).count() as u64, "rung");
-        format!("{rungs} exhausted, {} visited", counted(states, "state"))
+        let boxes = match self.ladder.rungs.iter().map(|it| it.boxes).sum::<u64>() {
+            0 => String::new(),
+            1 => "1 box and ".into(),
+            boxes => format!("{boxes} boxes and "),
+        };
+        format!("{rungs} exhausted, {boxes}{} visited", counted(states, "state"))
     }
 
     fn left_out(&self) -> Vec<&str> {
@@ -299,6 +304,7 @@ impl<'r, M: Checked> ProofReport<'r, M> {
                 "reason": Some(self.reason(rung)).filter(|it| !it.is_empty()),
                 "growth": rung.growth,
                 "states": rung.states,
+                "boxes": rung.boxes,
                 "reached": rung.reached,
                 "never_succeeded": never_succeeded([rung]),
             })
@@ -338,11 +344,12 @@ impl<'r, M: Checked> ProofReport<'r, M> {
         survey.table("Scope", "", &[], &open);
         let rows = self.ladder.rungs.iter().map(|rung| {
             let (words, is_bad) = (result_of(rung).to_owned(), rung.end != End::Proved);
-            let [bounds, states, options] =
-                [bounds_of(rung), rung.states.to_string(), rung.options.clone()].map(Cell::from);
-            vec![bounds, Cell { words, is_bad, page: None }, states, options]
+            let [bounds, options] = [bounds_of(rung), rung.options.clone()].map(Cell::from);
+            let [boxes, states] = [rung.boxes, rung.states].map(|it| Cell::from(it.to_string()));
+            vec![bounds, Cell { words, is_bad, page: None }, boxes, states, options]
         });
-        let head = ["bounds", "result", "states", "options for this rung alone"].map(String::from);
+        let head = ["bounds", "result", "boxes", "states", "options for this rung alone"]
+            .map(String::from);
         survey.table("Rungs", "The cheapest comes first.", &head, &rows.collect::<Vec<_>>());
         survey.html()
     }

@@ -20,4 +20,4 @@ pub use progress::note_remedy;
 pub(crate) use progress::{Progress, note_undecided, note_violations, sequences};
 pub use sightings::{Sighting, Sightings, Symptom};
 pub use trail::{Trail, is_trailed, trail_all_runs};
-pub use watchdog::{abandon_step, step_limit, watched};
+pub use watchdog::{abandon_step, report_hang_to, step_limit, watched};

@@ -4,12 +4,14 @@ use super::ending::{self, Unfinished};
 use highwater_base::memory;
 use highwater_base::parallel::lock;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::Relaxed};
-use std::sync::{Arc, Mutex, Once, Weak};
+use std::sync::{Arc, Mutex, Once, OnceLock, Weak};
 use std::time::Duration;
 
 /// The environment variable with the seconds that a step may take.
 const LIMIT_VARIABLE: &str = "HIGHWATER_STEP_SECONDS";
 const SECONDS: u64 = 60;
+/// The same on a thread whose work others can do without, if that is less.
+const DISPENSABLE_SECONDS: u64 = 3;
 
 /// Bytes that a step may always take.
 const ALLOWED_BYTES: u64 = 1 << 30;
@@ -32,6 +34,8 @@ pub(super) struct Slot {
     pub(super) is_sighting: AtomicBool,
     pub(super) is_rescuer: AtomicBool,
     is_abandoned: AtomicBool,
+    /// See [`report_hang_to`].
+    on_hang: OnceLock<Box<dyn Fn() + Send + Sync>>,
 }
 
 struct Step {
@@ -68,6 +72,12 @@ pub fn abandon_step(why: &str) {
         slot.abandon(&mut lock(&slot.step), why);
         slot.stay_if_abandoned();
     });
+}
+
+/// Lets a step of this thread take only a few seconds. A longer one calls `listener`, and does not end the process.
+#[doc(hidden)]
+pub fn report_hang_to(listener: impl Fn() + Send + Sync + 'static) {
+    SLOT.with(|slot| _ = slot.on_hang.set(Box::new(listener)));
 }
 
 impl Slot {
@@ -174,7 +184,12 @@ fn watch_all() {
                 running.used = used;
             }
             let taken = used.saturating_sub(running.used);
-            if running.seconds > limit {
+            let on_hang = slot.on_hang.get();
+            if let Some(listener) = on_hang
+                && running.seconds == limit.min(DISPENSABLE_SECONDS) + 1
+            {
+                listener();
+            } else if on_hang.is_none() && running.seconds > limit {
                 slot.abandon(&mut step, &why);
             } else if fills_memory(taken, memory::available) {
                 let why = format!(

@@ -32,6 +32,7 @@ fn crash_classes() -> impl Iterator<Item = (Class, Fault)> {
     step::fault_classes().filter(|it| it.1.is(Attribute::Stops))
 }
 
+#[derive(Clone)]
 pub(super) struct Budget {
     bounds: Bounds,
     /// Each bound in words.

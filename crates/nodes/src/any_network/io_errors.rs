@@ -26,7 +26,7 @@ fn in_restarts(table: &Table<'_>, first: NodeStateId) -> usize {
     let mut down = Interned::from_iter([first]);
     let mut done = 0;
     while let Some(&state) = down.get_index(done) {
-        let steps = table.state(state).transitions().into_iter();
+        let steps = table.transitions_of(state).into_iter();
         let targets = steps.map(|it| table.transitions[it].to);
         down.extend(targets.filter(|&it| !table.view(it).is_up));
         done += 1;

@@ -37,8 +37,8 @@ impl Cluster {
     const fn weight(self) -> u64 {
         match self {
             Self::Given => 1,
-            Self::Smaller => 4,
-            Self::Variant => 32,
+            Self::Smaller => 6,
+            Self::Variant => 40,
         }
     }
 }
@@ -58,7 +58,7 @@ impl Grid {
         let mut bounds = self.ranges.iter().zip(&position.numbers);
         let repeats = position.numbers.iter().any(|&it| it > 1);
         let has_weak = bounds.any(|(range, &number)| *range == SWITCH && number == 1);
-        self.cluster.weight() * if repeats { 3 } else { 1 } * if has_weak { 4 } else { 1 }
+        self.cluster.weight() * if repeats { 2 } else { 1 } * if has_weak { 5 } else { 1 }
     }
 }
 
@@ -146,7 +146,7 @@ impl Position {
     }
 
     /// The positions directly below. Some may be outside the grid.
-    fn below(&self) -> impl Iterator<Item = Self> {
+    pub fn below(&self) -> impl Iterator<Item = Self> {
         (0..self.numbers.len()).map(|bound| self.moved(bound, -1))
     }
 

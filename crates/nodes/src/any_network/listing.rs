@@ -6,6 +6,7 @@ use super::monitors::Monitors;
 use super::networks::Networks;
 use super::path::{self, Suffix};
 use super::search::Search;
+use super::space::Steps;
 use super::stop::{Meter, Stop};
 use super::subject::ErasedModel;
 use super::table::Table;
@@ -36,7 +37,7 @@ pub(super) fn try_networks(search: &mut Search<'_>) -> Result<Option<Untried>, S
         let state = visited.get(number);
         let untried = |suffix| Ok(Some(Untried { state: number, suffix }));
         if space.table.sees_every_step {
-            space.exits(&state, &mut exits)?;
+            space.exits(&state, Steps::Changing, &mut exits)?;
         } else if let Some(nodes) = space.find_members(&state, |table, monitors, nodes| {
             Ok(!trials.compare(table, monitors, &state, &nodes, None)?)
         })? {
@@ -44,7 +45,7 @@ pub(super) fn try_networks(search: &mut Search<'_>) -> Result<Option<Untried>, S
         }
         for exit in exits.drain(..) {
             let transition = space.table.transitions[exit];
-            if space.used_after(&state, transition).is_none() {
+            if space.used_after(state.monitor, &state.used, transition).is_none() {
                 continue;
             }
             let table = &mut space.table;

@@ -40,7 +40,18 @@ pub(super) fn run_to(
     suffix: Suffix,
 ) -> Result<(usize, Vec<Step>), Stop> {
     // No limit may lose a violation that is found.
-    space.table.meter.lift_limits();
+    space.table.meter.is_exempt = true;
+    let run = run_without_limits(space, visited, last, suffix);
+    space.table.meter.is_exempt = false;
+    run
+}
+
+fn run_without_limits(
+    space: &mut Space<'_>,
+    visited: &Visited,
+    last: StateId,
+    suffix: Suffix,
+) -> Result<(usize, Vec<Step>), Stop> {
     let mut number = last;
     let mut edges = Vec::new();
     let start = loop {
@@ -85,7 +96,10 @@ impl Path<'_, '_> {
     /// Takes a transition, and follows the nodes whose disks count as synced after it.
     fn take_and_sync(&mut self, state: &State, step: TransitionId) -> Result<(), Stop> {
         let transition = self.space.table.transitions[step];
-        let used = self.space.used_after(state, transition).expect("it has been taken");
+        let used = self
+            .space
+            .used_after(state.monitor, &state.used, transition)
+            .expect("it has been taken");
         let after = self.space.nodes_after(state, transition, &used);
         let own = self.space.table.state(transition.to).host_index;
         for host_index in (0..after.len()).filter(|&it| it != own && after[it] != state.nodes[it]) {

@@ -62,7 +62,7 @@ pub(super) fn run(
     if table.growth.is_some() || table.endless_effort.is_none() {
         return Ok(());
     }
-    let proceed = |_, _| table.meter.check();
+    let proceed = |_| table.meter.check();
     let mut suspects = Field::suspects(table, nodes);
     if let Scope::Cluster { syncs: true } = scope {
         suspects.retain(|it| !it.counts_unsynced());
@@ -214,10 +214,11 @@ impl<'p> Probe<'p> {
         let messages = self.messages.iter().copied();
         let inputs: Vec<_> = match dice.below(4) {
             0 => {
-                let states = self.nodes.iter().flatten().map(|&it| self.table.state(it));
-                states
-                    .flat_map(|node| node.timeouts.iter().map(|&it| (node.host_index, it)))
-                    .collect()
+                let timeouts = |&state: &NodeStateId| {
+                    let host_index = self.table.state(state).host_index;
+                    self.table.rows[state].timeouts.iter().map(move |&it| (host_index, it))
+                };
+                self.nodes.iter().flatten().flat_map(timeouts).collect()
             }
             1 => messages.take(self.given).collect(),
             2 => messages.rev().take(RECENT).collect(),

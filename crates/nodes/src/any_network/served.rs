@@ -15,10 +15,13 @@ const NAMES: [(Kind, &str); 5] = [
 ];
 
 /// A bit for each kind.
-#[derive(Clone, Copy, Default)]
-pub(super) struct Served(u32);
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default, Debug)]
+pub(super) struct Served(pub u32);
 
 impl Served {
+    /// A bit for any answer with success, even if no client waits for it.
+    pub const ANY: u32 = 1 << 31;
+
     /// Adds a request that succeeds in a step. `checks` are those before that step.
     pub fn add(&mut self, request: Request, step: &Step, checks: &Checks) {
         let level = match step.request() {

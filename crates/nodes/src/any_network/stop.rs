@@ -19,9 +19,22 @@ pub(super) enum Stop {
 }
 
 pub(super) const ENDLESS: &str = "its states seem to be endless";
+pub(super) const OUT_OF_MEMORY: &str = "out of memory";
 
-/// Asks whether a rung may go on, after this much work and with this number of states.
-pub(super) type Proceed<'p> = &'p dyn Fn(u64, u64) -> Result<(), Stop>;
+/// How far an exploration is, by its [`Meter`].
+#[derive(Clone, Copy, Default, Debug)]
+pub(super) struct Counts {
+    pub work: u64,
+    pub effort: u64,
+    pub states: u64,
+    pub node_states: u64,
+    pub level: u32,
+    /// Whether a probe has seen a field growing.
+    pub is_endless: bool,
+}
+
+/// Asks whether a rung may go on.
+pub(super) type Proceed<'p> = &'p dyn Fn(Counts) -> Result<(), Stop>;
 
 /// Counts the work of a rung, and checks its limits. Unlike time, work is the same on every machine.
 pub(super) struct Meter<'p> {
@@ -30,10 +43,14 @@ pub(super) struct Meter<'p> {
     pub states: u64,
     /// The states of one node in the latest search for components. They may be endless before the rung has a state.
     pub node_states: u64,
+    /// The number of bounded steps that lead to the state at hand. States with fewer come first.
+    pub level: u32,
     /// The steps that have run in another process.
     pub hosted_steps: u64,
     /// The [effort](Meter::effort) at which a rung ends, once it counts as endless.
     pub effort_max: Option<u64>,
+    /// Whether no limit applies for the moment.
+    pub is_exempt: bool,
     proceed: Proceed<'p>,
 }
 
@@ -46,7 +63,16 @@ impl<'p> Meter<'p> {
     const BETWEEN_CHECKS: u64 = 1 << 15;
 
     pub const fn new(proceed: Proceed<'p>) -> Self {
-        Self { work: 0, states: 0, node_states: 0, hosted_steps: 0, effort_max: None, proceed }
+        Self {
+            work: 0,
+            states: 0,
+            node_states: 0,
+            level: 0,
+            hosted_steps: 0,
+            effort_max: None,
+            is_exempt: false,
+            proceed,
+        }
     }
 
     /// The work, with the cost of asking another process.
@@ -66,15 +92,24 @@ impl<'p> Meter<'p> {
         }
     }
 
-    pub fn lift_limits(&mut self) {
-        self.proceed = &|_, _| Ok(());
-        self.effort_max = None;
+    pub fn counts(&self) -> Counts {
+        Counts {
+            work: self.work,
+            effort: self.effort(),
+            states: self.states,
+            node_states: self.node_states,
+            level: self.level,
+            is_endless: self.effort_max.is_some(),
+        }
     }
 
     pub fn check(&self) -> Result<(), Stop> {
+        if self.is_exempt {
+            return Ok(());
+        }
         if self.effort_max.is_some_and(|most| self.effort() > most) {
             return Err(Stop::Limit(ENDLESS));
         }
-        (self.proceed)(self.work, self.states.max(self.node_states))
+        (self.proceed)(self.counts())
     }
 }

@@ -10,7 +10,9 @@ use std::any::Any;
 use std::hash::Hash;
 
 /// A model, without the type of its nodes.
-pub(super) trait ErasedModel: Sync {
+pub(super) trait ErasedModel: Send + Sync {
+    fn boxed(&self) -> Box<dyn ErasedModel>;
+
     fn simulator(&self) -> Simulator<'_>;
 
     fn subject(&self, selection: Selection) -> Box<dyn Subject + '_>;
@@ -19,6 +21,10 @@ pub(super) trait ErasedModel: Sync {
 }
 
 impl<N: Node> ErasedModel for Nodes<N> {
+    fn boxed(&self) -> Box<dyn ErasedModel> {
+        Box::new(self.clone())
+    }
+
     fn simulator(&self) -> Simulator<'_> {
         self.simulator()
     }

@@ -87,7 +87,8 @@ impl Checks {
         let clients = selection.contains(LINEARIZABLE).then(Stamped::default);
         let commits = selection.contains(COMMITTED_VALUES).then(Commits::default);
         let checks_recovery = selection.contains(RECOVERY);
-        let situations = (simulator.counted_situations != 0).then(Box::default);
+        let situations = (simulator.counted_situations != 0)
+            .then(|| Box::new(Situations::new(log.as_deref().map(LogWatch::logs))));
         let mut checks = Self { log, clients, commits, checks_recovery, selection, situations };
         checks.check_commits(simulator, findings);
         checks

@@ -19,7 +19,7 @@ pub(crate) struct NodeSummary {
     pub isr: NodeSet,
     /// The epoch of its last entry.
     pub last: LeaderEpoch,
-    is_down: bool,
+    pub is_down: bool,
 }
 
 impl NodeSummary {

@@ -236,7 +236,7 @@ fn the_audit_notices_missing_states() {
     let result = searched(&model(&["counts"]), "timeout=2", Selection::NONE, |search| {
         let entries = &mut search.visited.entries;
         entries.ids().skip(1).for_each(|it| entries[it].is_covered = true);
-        audit::cover_runs(search, 10)
+        audit::cover_runs(search, 10).map(drop)
     });
     assert!(
         matches!(result, Err(Stop::Flaw(why)) if why.contains("leaves the explored states at `timeout"))

@@ -1,6 +1,7 @@
 //! Rungs whose states multiply long before a node gets deep.
 
 use super::super::proof::Proof;
+use super::super::race::Lessons;
 use super::super::stop::ENDLESS;
 use super::{Stop, configuration};
 use crate::{Id, Io, Node, Nodes, Request};
@@ -96,10 +97,11 @@ fn probed(habits: &[&str]) -> (Result<(), Stop>, Rung) {
         code: &model,
         budget: &configuration(&model, &model).classes.budget("deliver").unwrap(),
         selection: Selection::NONE,
-        proceed: &|work, _| if work > 10_000_000 { Err(Stop::Limit("")) } else { Ok(()) },
+        proceed: &|it| if it.work > 10_000_000 { Err(Stop::Limit("")) } else { Ok(()) },
         endless_effort: 0,
         rung: &mut rung,
         work: 0,
+        lessons: Lessons::default(),
         has_listed: false,
     };
     (proof.run(), rung)

@@ -1,7 +1,9 @@
 //! Bugs that a reduction or a shortcut could hide.
 
 use super::{STATES_MAX, Stop, rung, rung_within, searched};
-use crate::{Answer, Cluster, Fault, Id, Io, Limit, Node, Nodes, Request, Step};
+use crate::{
+    Answer, Cluster, Fault, Id, Io, Level, Limit, LogNode, LogView, Node, Nodes, Request, Step,
+};
 use highwater_engine::any_network::{End, Rung, Task};
 use highwater_engine::declare_model;
 use highwater_engine::model::{Checked, Model, with_rule};
@@ -29,6 +31,8 @@ declare_model! {
         notes: bool,
         /// The second timer sends a harmless note instead.
         greets: bool,
+        /// After a weak write, the dial swings. A weak write panics on its first side, and a strong one on the other.
+        resents: bool,
     }
 }
 
@@ -109,6 +113,7 @@ impl Node for Trap {
         let positions = if traps.obeys_flag { 900 } else { 40 };
         match timer {
             "retry" => io.send(Id::new(0), Note { is_fatal: true }),
+            "swing" => self.dial = 3 - self.dial,
             "turn" => {
                 assert!(!(self.flag && traps.obeys_flag && io.id().index() == 7));
                 self.dial = (self.dial + 1) % positions;
@@ -124,11 +129,24 @@ impl Node for Trap {
     }
 
     fn request(&mut self, request: Request, io: &mut Io<Self>) {
+        assert!(!(io.config().resents && self.dial == 2));
         if io.config().writes_twice {
             io.save(1);
             io.save(2);
             io.answer(request, Answer::Done);
         }
+    }
+
+    fn weak_request(&mut self, _: Request, _: Level, io: &mut Io<Self>) {
+        assert_ne!(self.dial, 1);
+        self.dial = 1;
+        io.set_timer("swing", 1);
+    }
+}
+
+impl LogNode for Trap {
+    fn log(&self) -> LogView {
+        LogView::default()
     }
 }
 
@@ -180,6 +198,13 @@ fn disks_stay_unsynced_while_power_can_be_lost() {
     for bounds in ["write=1,power_loss=1", "write+power_loss=2"] {
         assert_panics(&model, bounds);
     }
+}
+
+#[test]
+fn the_panic_of_a_weak_write_hides_no_other() {
+    let model = model(1, &["resents"]).with_log_invariants().with_leader_writes();
+    assert_eq!(rung(&model, "write=2,weak=0", Selection::NONE).end, End::Proved);
+    assert_panics(&model, "write=2,weak=1");
 }
 
 #[test]

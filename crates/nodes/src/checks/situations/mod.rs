@@ -18,7 +18,7 @@ use highwater_engine::sim::MessageId;
 use highwater_engine::vocabulary::Claim;
 use highwater_invariants::{LeaderEpoch, MAX_NODES, View};
 use std::mem::take;
-use table::{REPORTED_FAULTS, Situation};
+use table::{LATE_TRUNCATION, REPORTED_FAULTS, Situation};
 
 /// The situations that a run has reached. They are not part of a state's fingerprint.
 #[derive(Clone, Debug, Default)]
@@ -46,9 +46,15 @@ pub(crate) struct Situations {
     has_restarted: Set<Id>,
     /// The HW, and the epoch of the node that has raised it last.
     commit: (u32, LeaderEpoch),
+    /// The latest epoch in which a node has led, and how often that has changed.
+    elections: (Option<LeaderEpoch>, u8),
 }
 
 impl Situations {
+    pub(super) fn new(logs: Option<&Logs>) -> Self {
+        Self { elections: (logs.and_then(|it| it.epoch), 0), ..Self::default() }
+    }
+
     pub fn count(&self, simulator: Simulator<'_>, counts: &mut [u64]) {
         let own = (0..simulator.declared.situations.len()).map(|bit| self.own >> bit);
         let mut reached = self.reached;
@@ -208,6 +214,9 @@ impl Situations {
     /// Records the situations that a change of the logs shows.
     fn compare(&mut self, setup: &Setup, logs: &Logs) {
         self.revision = logs.revision();
+        if logs.epoch != self.elections.0 {
+            self.elections = (logs.epoch, self.elections.1.saturating_add(1));
+        }
         for node in Id::all(setup.nodes) {
             let now = NodeSummary::of(logs.of(node.into()), !logs.alive.contains(node.into()));
             let before = self.summaries.of(node);
@@ -221,6 +230,9 @@ impl Situations {
                 let joins = |it: Id| joiners.and(logs.alive).contains(it.into());
                 self.reach(Situation::RestartedLeads, restarted.contains(&node));
                 self.reach(Situation::RestartedJoins, before.leads && restarted.iter().any(joins));
+            }
+            if now.entries < before.entries && self.elections.1 >= 2 {
+                self.reached |= u64::from(!now.is_down && !before.is_down) << LATE_TRUNCATION;
             }
             self.reach(Situation::CatchUpBySnapshot, now.compacted > before.entries);
             if now.committed > self.commit.0 {

@@ -130,7 +130,10 @@ situations! {
         |model| model.is_responsive || model.serves_under_load;
 }
 
-const _: () = assert!(COUNT <= u64::BITS as usize, "each situation needs a bit");
+/// The bit of a situation that shows how far a proof reaches. Searches get that far in most runs, and do not count it.
+pub(super) const LATE_TRUNCATION: usize = 63;
+
+const _: () = assert!(COUNT <= LATE_TRUNCATION, "each situation needs a bit");
 
 /// The situation that counts each [reported](Attribute::Reported) fault.
 pub(super) const REPORTED_FAULTS: [(Fault, Situation); Fault::count(Attribute::Reported)] = [
@@ -187,7 +190,12 @@ pub(crate) fn situation_bits(simulator: Simulator<'_>) -> u64 {
 pub(crate) fn situations_of_proofs(simulator: Simulator<'_>) -> Vec<(usize, &'static str)> {
     let built_in = numbers(simulator).filter(|bit| OF_PROOFS >> bit & 1 == 1);
     let built_in = built_in.filter_map(|bit| Some((bit, SITUATIONS[bit].split_once('.')?.1)));
-    built_in.chain((64..).zip(simulator.declared.situations.iter().map(|it| it.1))).collect()
+    let late =
+        simulator.log.map(|_| (LATE_TRUNCATION, "a node truncates its log after two elections"));
+    built_in
+        .chain(late)
+        .chain((64..).zip(simulator.declared.situations.iter().map(|it| it.1)))
+        .collect()
 }
 
 /// The counters of a model.

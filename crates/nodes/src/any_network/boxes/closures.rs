@@ -1,0 +1,310 @@
+//! A set is *closed* for an inbox if no invisible step leads out of it. The sets of a box are always closed, so
+//! invisible steps need no boxes of their own.
+
+use super::node_sets::{Member, NodeSets, Outcome};
+use crate::any_network::ids::{
+    InputId, LabelId, NodeSetId, NodeStateId, Number, OutboxId, TransitionId,
+};
+use crate::any_network::sets::Inbox;
+use crate::any_network::stop::Stop;
+use crate::any_network::table::{Table, Transition};
+use foldhash::HashMap;
+use highwater_engine::model::Class;
+use smallvec::SmallVec;
+use std::collections::VecDeque;
+
+/// Inputs that all members of a set get.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub(super) enum Cause {
+    Message(InputId),
+    Timeouts,
+    /// The steps of a class, after this number of such requests.
+    Event {
+        class: u8,
+        requests: u16,
+    },
+}
+
+/// All that the checks and the bounds can see of a transition.
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+pub(super) struct Look {
+    label: LabelId,
+    is_invisible: bool,
+    is_decision: bool,
+    /// The label does not tell a delivery from a timeout, which may have a bound. All panics have one label.
+    bounded_kind: Option<u8>,
+}
+
+impl Look {
+    #[inline]
+    pub fn of(table: &Table<'_>, transition: Transition) -> Self {
+        let Transition { label, is_invisible, is_decision, kind, .. } = transition;
+        let is_bounded = !is_invisible && !table.budget.is_free(transition.class());
+        Self { label, is_invisible, is_decision, bounded_kind: is_bounded.then_some(kind) }
+    }
+}
+
+/// What a cause does to a set that none of its invisible steps leaves.
+#[derive(Default)]
+pub(super) struct Effect {
+    /// The untracked messages of these invisible steps.
+    sent: OutboxId,
+    /// A transition for each look.
+    pub examples: SmallVec<[TransitionId; 2]>,
+}
+
+/// In each key, the `bool` tells whether disks count as synced.
+#[derive(Default)]
+pub(super) struct Closures {
+    known: HashMap<(NodeSetId, Inbox, bool), Outcome>,
+    /// The known closures of a set, each after the messages that it needs. Most other messages do nothing.
+    shortcuts: HashMap<(NodeSetId, bool), Vec<(Inbox, NodeSetId)>>,
+    effects: HashMap<(NodeSetId, Cause, bool), Effect>,
+    /// The inputs of each [`Cause::Event`].
+    offers: HashMap<(NodeStateId, Cause), SmallVec<[InputId; 4]>>,
+    places: Places,
+}
+
+/// The causes of a set's deliveries and timeouts.
+pub(super) fn network(
+    table: &Table<'_>,
+    sets: &NodeSets,
+    set: NodeSetId,
+    inbox: Inbox,
+) -> Vec<Cause> {
+    let inbox = if sets.summaries[set].is_up { inbox } else { Inbox::default() };
+    let messages = table.inboxes.inputs(inbox).into_iter().map(Cause::Message);
+    messages.chain([Cause::Timeouts]).collect()
+}
+
+impl Closures {
+    /// All that invisible steps lead to.
+    #[inline]
+    pub fn close(
+        &mut self,
+        (table, sets): (&mut Table<'_>, &mut NodeSets),
+        first: NodeSetId,
+        inbox: Inbox,
+        syncs: bool,
+    ) -> Result<Outcome, Stop> {
+        if let Some(&known) = self.known.get(&(first, inbox, syncs)) {
+            return Ok(known);
+        }
+        let causes = network(table, sets, first, inbox);
+        table.meter.spend(causes.len() as u64)?;
+        let mut set = first;
+        loop {
+            let shortcuts = self.shortcuts.get(&(set, syncs)).into_iter().flatten();
+            let usable = shortcuts.filter(|it| table.inboxes.includes(inbox, it.0));
+            if let Some(&(_, next)) = usable.max_by_key(|it| sets.members(it.1).len()) {
+                set = next;
+                continue;
+            }
+            let untried = self.untried(set, &causes, syncs);
+            if self.add_effects((table, sets), set, &untried, syncs)? {
+                break;
+            }
+            let shortcut = self.grow((table, sets), set, [&untried, &causes], syncs)?;
+            self.shortcuts.entry((set, syncs)).or_default().push(shortcut);
+            set = shortcut.1;
+        }
+        let each = causes.iter().map(|&cause| self.effects[&(set, cause, syncs)].sent);
+        let sent = each.fold(OutboxId::EMPTY, |all, it| sets.union(table, all, it));
+        self.known.insert((first, inbox, syncs), Outcome { set, sent });
+        Ok(Outcome { set, sent })
+    }
+
+    /// The effect of each cause on a set that is closed for them.
+    pub fn effects<'c>(
+        &'c mut self,
+        (table, sets): (&mut Table<'_>, &mut NodeSets),
+        set: NodeSetId,
+        causes: &'c [Cause],
+        syncs: bool,
+    ) -> Result<impl Iterator<Item = &'c Effect> + use<'c>, Stop> {
+        let untried = self.untried(set, causes, syncs);
+        assert!(self.add_effects((table, sets), set, &untried, syncs)?, "the set is closed");
+        let effects = &self.effects;
+        Ok(causes.iter().map(move |&cause| &effects[&(set, cause, syncs)]))
+    }
+
+    fn untried(&self, set: NodeSetId, causes: &[Cause], syncs: bool) -> Vec<Cause> {
+        causes.iter().copied().filter(|&it| !self.effects.contains_key(&(set, it, syncs))).collect()
+    }
+
+    /// Replaces `steps` by the transitions of a state, each after the index of its cause.
+    #[inline]
+    pub fn steps(
+        &mut self,
+        table: &mut Table<'_>,
+        state: NodeStateId,
+        causes: &[Cause],
+        steps: &mut Vec<(usize, TransitionId)>,
+    ) -> Result<(), Stop> {
+        steps.clear();
+        // Messages and rows are both in ascending order, so one pass finds the known steps.
+        let mut place = 0;
+        for (index, &cause) in causes.iter().enumerate() {
+            let inputs = match cause {
+                Cause::Message(input) => {
+                    let row = &table.rows[state].tried;
+                    while row.get(place).is_some_and(|it| it.0 < input) {
+                        place += 1;
+                    }
+                    let choices = match row.get(place) {
+                        Some((known, choices)) if *known == input => choices.clone(),
+                        _ => table.step(state, input)?,
+                    };
+                    choices.iter().for_each(|it| steps.push((index, it)));
+                    continue;
+                }
+                Cause::Timeouts => SmallVec::from_slice(&table.rows[state].timeouts),
+                Cause::Event { class, requests } => {
+                    let find = || table.offers(state, Class(class.into()), requests).into();
+                    self.offers.entry((state, cause)).or_insert_with(find).clone()
+                }
+            };
+            for input in inputs {
+                steps.extend(table.step(state, input)?.iter().map(|it| (index, it)));
+            }
+        }
+        table.meter.spend(steps.len() as u64)
+    }
+
+    /// Notes the effects of causes, if the set is closed for them. Returns whether it is.
+    fn add_effects(
+        &mut self,
+        (table, sets): (&mut Table<'_>, &mut NodeSets),
+        set: NodeSetId,
+        causes: &[Cause],
+        syncs: bool,
+    ) -> Result<bool, Stop> {
+        if causes.is_empty() {
+            return Ok(true);
+        }
+        let members = sets.members(set).clone();
+        let mut effects: Vec<Draft> = causes.iter().map(|_| Draft::default()).collect();
+        let mut steps = Vec::new();
+        self.places.reset(&members);
+        for &member in members.iter() {
+            self.steps(table, member.state, causes, &mut steps)?;
+            for &(cause, number) in &steps {
+                let transition = table.transitions[number];
+                let Draft { effect, looks, last_sent } = &mut effects[cause];
+                let look = Look::of(table, transition);
+                if !looks.contains(&look) {
+                    looks.push(look);
+                    effect.examples.push(number);
+                }
+                if !transition.is_invisible || transition.is_idle() {
+                    continue;
+                }
+                let (next, sent) = sets.after(table, member, transition, syncs);
+                if std::mem::replace(last_sent, sent) != sent {
+                    effect.sent = sets.union(table, effect.sent, sent);
+                }
+                let known = self.places.get(next.state).map(|it| members[it].sent);
+                if known.is_none_or(|it| sets.union(table, it, next.sent) != it) {
+                    return Ok(false);
+                }
+            }
+        }
+        let all = causes.iter().zip(effects);
+        self.effects.extend(all.map(|(&cause, draft)| ((set, cause, syncs), draft.effect)));
+        Ok(true)
+    }
+
+    /// The closure of a set, after the messages that it needs. Only the `untried` ones of `all` causes lead out of it.
+    fn grow(
+        &mut self,
+        (table, sets): (&mut Table<'_>, &mut NodeSets),
+        set: NodeSetId,
+        [untried, all]: [&[Cause]; 2],
+        syncs: bool,
+    ) -> Result<(Inbox, NodeSetId), Stop> {
+        let mut members = sets.members(set).to_vec();
+        self.places.reset(&members);
+        let mut queue: VecDeque<_> = (0..members.len()).collect();
+        // For each member in the queue, the causes that it waits for.
+        let mut waiting = vec![Some(untried); members.len()];
+        let mut needed = SmallVec::<[InputId; 16]>::new();
+        let mut steps = Vec::new();
+        while let Some(index) = queue.pop_front() {
+            let causes = waiting[index].take().expect("it is in the queue");
+            let member = members[index];
+            self.steps(table, member.state, causes, &mut steps)?;
+            for &(cause, number) in &steps {
+                let transition = table.transitions[number];
+                if !transition.is_invisible || transition.is_idle() {
+                    continue;
+                }
+                let (next, _) = sets.after(table, member, transition, syncs);
+                let place = if let Some(place) = self.places.get(next.state) {
+                    let sent = sets.union(table, members[place].sent, next.sent);
+                    if std::mem::replace(&mut members[place].sent, sent) == sent {
+                        continue;
+                    }
+                    place
+                } else {
+                    members.push(next);
+                    waiting.push(None);
+                    self.places.push(next.state)
+                };
+                if waiting[place].replace(all).is_none() {
+                    queue.push_back(place);
+                }
+                if let Cause::Message(input) = causes[cause]
+                    && !needed.contains(&input)
+                {
+                    needed.push(input);
+                }
+            }
+            table.meter.node_states = members.len() as u64;
+        }
+        Ok((table.inboxes.of(needed), sets.intern(table, members)))
+    }
+}
+
+/// An effect while the members are visited.
+#[derive(Default)]
+struct Draft {
+    effect: Effect,
+    /// The look of each example.
+    looks: SmallVec<[Look; 4]>,
+    /// Most members send the same, which saves their union.
+    last_sent: OutboxId,
+}
+
+/// The index of each state in one list of members. It is faster than a hash table.
+#[derive(Default)]
+struct Places {
+    /// By the index of a state.
+    places: Vec<Option<u32>>,
+    listed: Vec<NodeStateId>,
+}
+
+impl Places {
+    fn reset(&mut self, members: &[Member]) {
+        for state in self.listed.drain(..) {
+            self.places[state.index()] = None;
+        }
+        for member in members {
+            self.push(member.state);
+        }
+    }
+
+    #[inline]
+    fn push(&mut self, state: NodeStateId) -> usize {
+        if self.places.len() <= state.index() {
+            self.places.resize(state.index() + 1, None);
+        }
+        self.places[state.index()] = Some(self.listed.len() as u32);
+        self.listed.push(state);
+        self.listed.len() - 1
+    }
+
+    #[inline]
+    fn get(&self, state: NodeStateId) -> Option<usize> {
+        Some((*self.places.get(state.index())?)? as usize)
+    }
+}
