@@ -57,6 +57,7 @@ jobs:
           - run workflows
           - night new-seeds
           - night full-tests
+          - night proofs
           - night known-bugs
           - night fuzzed-bugs
           - night parser

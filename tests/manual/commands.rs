@@ -28,7 +28,7 @@ const README: &[(Ends, &str)] = &[
     (Slow(&With(0)), "highwater explore --any-network --model isr:distributed"),
     (
         Slow(&With(0)),
-        "highwater explore --any-network --model isr:distributed --operations write=1,read=1,crash+power_loss+lose_disk=1,decision=1,weak=0",
+        "highwater explore --any-network --model isr:distributed --operations write=2,crash+power_loss+lose_disk=1,decision=2,weak=0",
     ),
     (Excerpt(1), "highwater search --html pages"),
 ];
