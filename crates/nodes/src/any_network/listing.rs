@@ -33,7 +33,7 @@ pub(super) fn try_networks(search: &mut Search<'_>) -> Result<Option<Untried>, S
     let Search { space, visited, .. } = search;
     let mut trials = Trials { left: TRIALS_MAX };
     let mut exits = Vec::new();
-    for number in visited.entries.ids().filter(|&it| !visited.entries[it].is_covered) {
+    for number in visited.all.entries.ids().filter(|&it| !visited.all.entries[it].is_covered) {
         let state = visited.get(number);
         let untried = |suffix| Ok(Some(Untried { state: number, suffix }));
         if space.table.sees_every_step {

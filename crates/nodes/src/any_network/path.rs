@@ -55,7 +55,7 @@ fn run_without_limits(
     let mut number = last;
     let mut edges = Vec::new();
     let start = loop {
-        match visited.entries[number].predecessor {
+        match visited.all.entries[number].predecessor {
             Predecessor::Start(start) => break start as usize,
             Predecessor::Step { parent, transition } => {
                 edges.push((parent, transition));

@@ -113,7 +113,7 @@ impl Guided {
     fn find_goal(&mut self, space: &mut Space<'_>) -> Result<Option<Goal>, Stop> {
         let mut exits = Vec::new();
         while let Some(Reverse((_, parent))) = self.queue.pop() {
-            if self.visited.entries[parent].is_covered {
+            if self.visited.all.entries[parent].is_covered {
                 continue;
             }
             let state = self.visited.get(parent);

@@ -4,15 +4,16 @@ use super::closures::{Cause, Closures};
 use super::exits::{Exit, Exits, Inputs};
 use super::node_sets::{Member, NodeSets, Outcome};
 use super::tracking::Tracked;
-use super::visited::{Side, StateBox, Visited};
+use super::visited::{Predecessor, Side, StateBox, Visited};
 use crate::any_network::coverage::{Coverage, Suggestions};
+use crate::any_network::covers::is_within;
 use crate::any_network::ids::{BoxId, ExitId, LabelId, MonitorId, Number, OutboxId};
 use crate::any_network::monitors::Verdict;
 use crate::any_network::sets::Inbox;
 use crate::any_network::space::{Next, RESTART, Space, spent};
 use crate::any_network::stop::{Meter, Stop};
 use crate::any_network::table::Table;
-use crate::any_network::visited::{State, is_within};
+use crate::any_network::visited::State;
 use smallvec::SmallVec;
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
@@ -94,7 +95,7 @@ impl Boxes {
     /// Expands boxes until one violates an invariant, or has an entry in no log.
     pub(super) fn find_alarm(&mut self, space: &mut Space<'_>) -> Result<Option<Suspect>, Stop> {
         while let Some(Reverse((_, from))) = self.queue.pop() {
-            if self.visited.entries[from].is_covered {
+            if self.visited.all.entries[from].is_covered {
                 continue;
             }
             let current = self.visited.get(from);
@@ -261,9 +262,9 @@ impl Boxes {
         &mut self,
         table: &mut Table<'_>,
         new: &StateBox,
-        origin: Option<(BoxId, ExitId)>,
+        predecessor: Predecessor,
     ) -> Option<BoxId> {
-        let number = self.visited.insert((table, &mut self.sets), new, origin)?;
+        let number = self.visited.insert((table, &mut self.sets), new, predecessor)?;
         table.meter.states = number.index() as u64 + 1;
         let messages: u32 = new.sides.iter().map(|it| table.inboxes.len(it.inbox)).sum();
         self.queue.push(Reverse((spent(&new.used) << 16 | !messages & 0xffff, number)));
@@ -272,12 +273,12 @@ impl Boxes {
 
     /// A box, its parent, and so on up to an initial one.
     fn ancestors(&self, last: BoxId) -> impl Iterator<Item = BoxId> {
-        std::iter::successors(Some(last), |&it| Some(self.visited.entries[it].origin?.0))
+        std::iter::successors(Some(last), |&it| Some(self.visited.all.entries[it].predecessor?.0))
     }
 
     /// The monitors of those boxes.
     pub(super) fn monitors_from(&self, last: BoxId) -> impl Iterator<Item = MonitorId> {
-        self.ancestors(last).map(|it| self.visited.entries[it].monitor)
+        self.ancestors(last).map(|it| self.visited.all.entries[it].monitor)
     }
 
     pub(super) fn exit(&self, exit: ExitId) -> &Exit {
@@ -286,7 +287,8 @@ impl Boxes {
 
     /// The exits on the way to a step, and its own.
     pub(super) fn exits_to(&self, Suspect { from, exit }: Suspect) -> Vec<&Exit> {
-        let earlier = self.ancestors(from).filter_map(|it| self.visited.entries[it].origin);
+        let earlier =
+            self.ancestors(from).filter_map(|it| self.visited.all.entries[it].predecessor);
         exit.into_iter().chain(earlier.map(|it| it.1)).map(|it| self.exit(it)).collect()
     }
 

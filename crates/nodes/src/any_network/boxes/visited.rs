@@ -2,10 +2,10 @@
 //! more of any bound.
 
 use super::node_sets::NodeSets;
-use crate::any_network::ids::{BoxId, ExitId, Interned, List, MonitorId, NodeSetId, Number};
+use crate::any_network::covers::Covers;
+use crate::any_network::ids::{BoxId, ExitId, MonitorId, NodeSetId, Number};
 use crate::any_network::sets::Inbox;
 use crate::any_network::table::Table;
-use crate::any_network::visited::is_within;
 use highwater_engine::explore::Used;
 use smallvec::SmallVec;
 
@@ -17,7 +17,6 @@ pub(super) struct Side {
     pub inbox: Inbox,
 }
 
-#[derive(Clone)]
 pub(super) struct StateBox {
     pub monitor: MonitorId,
     pub used: Used,
@@ -25,82 +24,47 @@ pub(super) struct StateBox {
     pub sides: SmallVec<[Side; 6]>,
 }
 
-pub(super) struct Entry {
-    pub monitor: MonitorId,
-    used: u32,
-    /// The box and the exit that have led here; `None` for an initial box.
-    pub origin: Option<(BoxId, ExitId)>,
-    /// The next uncovered box with its monitor, or `NONE`.
-    next: BoxId,
-    pub is_covered: bool,
-}
+/// The box and the exit that have led to a box; `None` for an initial one.
+pub(super) type Predecessor = Option<(BoxId, ExitId)>;
 
 pub(super) struct Visited {
-    hosts: usize,
-    pub entries: List<BoxId, Entry>,
-    /// The sides of all entries.
-    sides: Vec<Side>,
-    used: Interned<Used>,
+    pub all: Covers<BoxId, Side, Predecessor>,
     /// By the index of a monitor: its first uncovered box, or `NONE`.
     firsts: Vec<BoxId>,
 }
 
 impl Visited {
     pub fn new(hosts: usize) -> Self {
-        let (entries, sides, used, firsts) = Default::default();
-        Self { hosts, entries, sides, used, firsts }
+        Self { all: Covers::new(hosts), firsts: Vec::new() }
     }
 
     pub fn get(&self, number: BoxId) -> StateBox {
-        let Entry { monitor, used, .. } = self.entries[number];
-        let sides = SmallVec::from_slice(&self.sides[number.index() * self.hosts..][..self.hosts]);
-        StateBox { monitor, used: self.used[used as usize], sides }
+        StateBox {
+            monitor: self.all.entries[number].monitor,
+            used: *self.all.used(number),
+            sides: SmallVec::from_slice(self.all.sides(number)),
+        }
     }
 
     /// The uncovered boxes with a monitor.
     pub fn with(&self, monitor: MonitorId) -> impl Iterator<Item = StateBox> {
-        let is_box = |it: &BoxId| *it != BoxId::NONE;
-        let first = self.firsts.get(monitor.index()).copied().filter(is_box);
-        let all =
-            std::iter::successors(first, move |&it| Some(self.entries[it].next).filter(is_box));
-        all.map(|it| self.get(it))
+        let first = self.firsts.get(monitor.index()).copied().unwrap_or(BoxId::NONE);
+        self.all.list(first).map(|it| self.get(it))
     }
 
     /// Adds a box and returns its number, unless it is covered. Marks those that it covers.
     pub fn insert(
         &mut self,
         (table, sets): (&mut Table<'_>, &mut NodeSets),
-        new: &StateBox,
-        origin: Option<(BoxId, ExitId)>,
+        &StateBox { monitor, ref used, ref sides }: &StateBox,
+        predecessor: Predecessor,
     ) -> Option<BoxId> {
-        let Self { hosts, entries, sides, used, firsts } = self;
-        firsts.resize(firsts.len().max(new.monitor.index() + 1), BoxId::NONE);
-        let first = &mut firsts[new.monitor.index()];
-        let mut includes = |all: &[Side], some: &[Side]| {
-            let pairs = || all.iter().zip(some);
-            pairs().all(|(all, some)| table.inboxes.includes(all.inbox, some.inbox))
-                && pairs().all(|(all, some)| sets.includes(table, all.set, some.set))
-        };
-        let mut previous = None;
-        let mut number = *first;
-        while let Some(&Entry { used: old_used, next, .. }) = entries.get(number) {
-            let old = &sides[number.index() * *hosts..][..*hosts];
-            let old_used = &used[old_used as usize];
-            if is_within(old_used, &new.used) && includes(old, &new.sides) {
-                return None;
-            }
-            if is_within(&new.used, old_used) && includes(&new.sides, old) {
-                entries[number].is_covered = true;
-                *previous.map_or(&mut *first, |it| &mut entries[it].next) = next;
-            } else {
-                previous = Some(number);
-            }
-            number = next;
-        }
-        let next = std::mem::replace(first, entries.next_id());
-        let used = used.insert_full(new.used).0 as u32;
-        entries.push(Entry { monitor: new.monitor, used, origin, next, is_covered: false });
-        sides.extend(&new.sides);
-        Some(*first)
+        self.firsts.resize(self.firsts.len().max(monitor.index() + 1), BoxId::NONE);
+        let first = &mut self.firsts[monitor.index()];
+        self.all.insert(first, (monitor, used, sides), predecessor, |more, less| {
+            let pairs = || more.iter().zip(less);
+            pairs().all(|(more, less)| table.inboxes.includes(more.inbox, less.inbox))
+                && pairs().all(|(more, less)| sets.includes(table, more.set, less.set))
+        })
     }
 }

@@ -59,7 +59,7 @@ fn states_outside(search: &mut Search<'_>, boxes: &boxes::Boxes) -> Result<usize
     search.exhaust()?;
     let Search { space, visited, .. } = search;
     let mut outside = 0;
-    for state in visited.entries.ids().map(|it| visited.get(it)) {
+    for state in visited.all.entries.ids().map(|it| visited.get(it)) {
         let mut all = Vec::new();
         space.find_members(&state, |_, _, nodes| {
             all.push(nodes);

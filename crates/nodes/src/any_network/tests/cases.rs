@@ -234,7 +234,7 @@ fn a_stale_message_differs_from_a_current_one_with_its_effect() {
 #[test]
 fn the_audit_notices_missing_states() {
     let result = searched(&model(&["counts"]), "timeout=2", Selection::NONE, |search| {
-        let entries = &mut search.visited.entries;
+        let entries = &mut search.visited.all.entries;
         entries.ids().skip(1).for_each(|it| entries[it].is_covered = true);
         audit::cover_runs(search, 10).map(drop)
     });
