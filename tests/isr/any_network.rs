@@ -13,7 +13,7 @@ fn the_first_rung_is_proved() {
         "No invariant is violated with 3 brokers, 1 write and 1 decision, however messages are delayed, lost, \
          duplicated or reordered (unlike the defaults: leases 0).\n",
         "reached with 3 brokers: a message from an earlier epoch arrives; two nodes lead at once",
-        "a restarted node joins the ISR; a node truncates its log after two elections\nLEFT OUT",
+        "a restarted node leads; a restarted node joins the ISR; a node truncates its log after two elections\nLEFT OUT",
         "LEFT OUT: progress (recovery, load, failover), clocks, any read, any process crash,",
         "NOT TESTED: linearizable-read-below-hw",
     ];
@@ -23,7 +23,7 @@ fn the_first_rung_is_proved() {
     );
 }
 
-/// The exact search alone has 468,898 states. The boxes need a false alarm, and then track proposals.
+/// The exact search alone has 468,898 states. The boxes must begin again after a false alarm.
 #[test]
 fn boxes_prove_two_elections_on_three_brokers() {
     let json = run(&format!("{EXPLORE} --operations write=1,decision=2,weak=0 --json"), 0).json();

@@ -1,4 +1,4 @@
-//! The first stage of a proof. Most states of a cluster differ only in what the checks cannot see, so this stage does
+//! One of the two stages of a proof. Most states of a cluster differ only in what the checks cannot see, so this stage does
 //! not multiply them. A *box* has one monitor, and for each node a set of states and an inbox. It stands for every
 //! combination of those states.
 //!

@@ -6,7 +6,7 @@ use crate::any_network::table::{Table, Transition};
 use foldhash::HashMap;
 use std::rc::Rc;
 
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
 pub(super) struct Member {
     pub state: NodeStateId,
     /// The [tracked](super::tracking) messages that its node may have sent on the way to that state.

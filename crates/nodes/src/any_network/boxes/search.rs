@@ -296,8 +296,8 @@ impl Boxes {
     pub fn covers(&self, space: &mut Space<'_>, real: &State, unlimited: MonitorId) -> bool {
         let syncs = space.syncs(&real.used);
         let table = &mut space.table;
-        let monitors = [real.monitor, if syncs { unlimited } else { real.monitor }];
-        monitors.into_iter().flat_map(|it| self.visited.with(it)).any(|kept| {
+        let other = (syncs && unlimited != real.monitor).then_some(unlimited);
+        [real.monitor].into_iter().chain(other).flat_map(|it| self.visited.with(it)).any(|kept| {
             let has_node = |(host_index, side): (usize, &Side)| {
                 let own = real.nodes[host_index];
                 let members = self.sets.members(side.set);

@@ -130,7 +130,7 @@ situations! {
         |model| model.is_responsive || model.serves_under_load;
 }
 
-/// The bit of a situation that shows how far a proof reaches. Searches get that far in most runs, and do not count it.
+/// The bit of a situation that shows how far a proof reaches. Searches do not count it.
 pub(super) const LATE_TRUNCATION: usize = 63;
 
 const _: () = assert!(COUNT <= LATE_TRUNCATION, "each situation needs a bit");
