@@ -1,5 +1,6 @@
 //! The operations offered in a state.
 
+use crate::operation::OperationKind;
 use crate::{Operation, Partition};
 use highwater_engine::model::Operation as _;
 use highwater_invariants::{AckLevel, KeyId, NodeId, ReadLevel, ValueId};
@@ -43,8 +44,7 @@ impl Offers {
 
     /// Whether crashes can lose unsynced data.
     pub(super) fn has_losses(self) -> bool {
-        let crash = Operation::Crash { node: NodeId::new(0), lose_unfsynced: true };
-        self.left_out >> crash.kind().0 & 1 == 0
+        self.left_out >> OperationKind::Crash as u32 & 1 == 0
     }
 
     /// Offers operations similar to `operations`, on any node, to find similar sequences. Writes have new values.

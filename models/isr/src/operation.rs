@@ -9,62 +9,94 @@ use highwater_invariants::vocabulary::protocol::Step;
 use highwater_invariants::{AckLevel, KeyId, Names, NodeId, Offset, ReadLevel, ValueId, View};
 use highwater_sim::{Lossy, Named, ReadAnswer, Renamer, ScenarioNames, Slow, answers};
 
-operations! {
+/// Declares [`Operation`] by [`operations!`], and [`OperationKind`], from rows that begin with their numbers.
+macro_rules! numbered_operations {
+    (
+        $(#[$attribute:meta])*
+        pub enum Operation {
+            $($(#[doc = $doc:literal])* $number:literal: $kind:ident $words:literal $({ $($fields:tt)* })? = $row:expr,)*
+        }
+    ) => {
+        operations! {
+            $(#[$attribute])*
+            pub enum Operation: Row, spelled by ScenarioNames {
+                $($(#[doc = $doc])* $kind $words $({ $($fields)* })? = $row,)*
+            }
+        }
+
+        /// An [`Operation`] without its fields. `as usize` gives the number of its [`model::Kind`].
+        #[derive(Clone, Copy, PartialEq, Eq, Debug)]
+        pub(crate) enum OperationKind { $($kind),* }
+
+        impl OperationKind {
+            /// All kinds, by number.
+            pub(crate) const ALL: [Self; Operation::NAMES.len()] = [$(Self::$kind),*];
+        }
+
+        $(const _: () = assert!(
+            OperationKind::$kind as usize == $number,
+            concat!("`", stringify!($kind), "` must be in row ", $number, ": fuzz inputs and seeds depend on it")
+        );)*
+    };
+}
+
+// The numbers must never change: stored fuzz inputs contain them, and they decide which runs a seed draws.
+numbered_operations! {
     /// An operation of a client, an operator or a fault.
     ///
     /// Each is an explicit decision, not a random number. A disabled one is refused, so the others stay meaningful when
     /// one is removed.
     #[derive(Copy)]
-    pub enum Operation: Row, spelled by ScenarioNames {
+    pub enum Operation {
         /// write key=value at level `LEADER` or `ALL_ISR`, and wait for the answer
-        Write "write {key}={value} {ack}" { ack: AckLevel as Named, key: KeyId as Named, value: ValueId as Named }
+        0: Write "write {key}={value} {ack}" { ack: AckLevel as Named, key: KeyId as Named, value: ValueId as Named }
             = Row { complexity: 2, mix: [12, 10, 10, 10, 8] },
         /// write without waiting: the answer comes in a later tick, and faults can happen before
-        Submit "submit {key}={value} {ack}" { ack: AckLevel as Named, key: KeyId as Named, value: ValueId as Named }
+        1: Submit "submit {key}={value} {ack}" { ack: AckLevel as Named, key: KeyId as Named, value: ValueId as Named }
             = Row { complexity: 6, mix: [6, 5, 6, 5, 5] },
         /// read a key at level LOCAL (from any node), LEADER or LINEARIZABLE
-        Read "read {key} {level}{node}" { level: ReadLevel as Named, key: KeyId as Named, node: Option<NodeId> as Named }
+        2: Read "read {key} {level}{node}" { level: ReadLevel as Named, key: KeyId as Named, node: Option<NodeId> as Named }
             = Row { complexity: 2, mix: [4, 3, 3, 3, 3] },
         /// read committed data from a node, which must lead and have a valid lease
-        LeaseRead "lease read {key} at {node}" { node: NodeId as Named, key: KeyId as Named }
+        3: LeaseRead "lease read {key} at {node}" { node: NodeId as Named, key: KeyId as Named }
             = Row { complexity: 4, mix: [2, 2, 2, 2, 2] },
         /// one tick: deliver due messages, then update ISR and high watermark
-        Tick "tick" = Row { complexity: 0, mix: [10, 8, 8, 8, 7] },
+        4: Tick "tick" = Row { complexity: 0, mix: [10, 8, 8, 8, 7] },
         /// tick until no message is in flight
-        RunUntilIdle "run until idle" = Row { complexity: 1, mix: [1, 1, 1, 1, 1] },
+        5: RunUntilIdle "run until idle" = Row { complexity: 1, mix: [1, 1, 1, 1, 1] },
         /// stop sending entries to a follower, or catch it up again
-        SetReplicaSlow "{slow} {node}" { node: NodeId as Named, slow: bool as Slow }
+        6: SetReplicaSlow "{slow} {node}" { node: NodeId as Named, slow: bool as Slow }
             = Row { complexity: 4, mix: [6, 2, 2, 1, 3] },
         /// make a node's log durable
-        Fsync "fsync {node}" { node: NodeId as Named } = Row { complexity: 3, mix: [2, 1, 1, 3, 2] },
+        7: Fsync "fsync {node}" { node: NodeId as Named } = Row { complexity: 3, mix: [2, 1, 1, 3, 2] },
         /// take a node down; with `lose_unfsynced` it loses its unsynced entries
-        Crash "crash {node}{lose_unfsynced}" { node: NodeId as Named, lose_unfsynced: bool as Lossy }
+        8: Crash "crash {node}{lose_unfsynced}" { node: NodeId as Named, lose_unfsynced: bool as Lossy }
             = Row { complexity: 5, mix: [0, 0, 2, 5, 3] },
         /// restart a node that is down, and heal its links
-        Restart "restart {node}" { node: NodeId as Named } = Row { complexity: 4, mix: [0, 0, 2, 5, 3] },
+        9: Restart "restart {node}" { node: NodeId as Named } = Row { complexity: 4, mix: [0, 0, 2, 5, 3] },
         /// cut a node off from every peer
-        Isolate "isolate {node}" { node: NodeId as Named } = Row { complexity: 6, mix: [0, 5, 2, 0, 3] },
+        10: Isolate "isolate {node}" { node: NodeId as Named } = Row { complexity: 6, mix: [0, 5, 2, 0, 3] },
         /// heal all links of a node
-        Heal "heal {node}" { node: NodeId as Named } = Row { complexity: 3, mix: [0, 5, 2, 0, 3] },
+        11: Heal "heal {node}" { node: NodeId as Named } = Row { complexity: 3, mix: [0, 5, 2, 0, 3] },
         /// make a live ISR member the leader of a new epoch
-        ControllerElect "elect {node}" { node: NodeId as Named } = Row { complexity: 4, mix: [0, 2, 6, 3, 3] },
+        12: ControllerElect "elect {node}" { node: NodeId as Named } = Row { complexity: 4, mix: [0, 2, 6, 3, 3] },
         /// lose a message in flight; message 0 is the next to arrive
-        DropMessage "lose message {message} in flight" { message: usize as Named }
+        13: DropMessage "lose message {message} in flight" { message: usize as Named }
             = Row { complexity: 5, mix: [0, 2, 1, 0, 2] },
         /// let a message in flight arrive twice
-        DuplicateMessage "duplicate message {message} in flight" { message: usize as Named }
+        14: DuplicateMessage "duplicate message {message} in flight" { message: usize as Named }
             = Row { complexity: 7, mix: [0, 0, 1, 0, 2] },
         /// let a message in flight arrive some ticks later
-        DelayMessage "delay message {message} in flight by {ticks}" { message: usize as Named, ticks: u64 as Named }
+        15: DelayMessage "delay message {message} in flight by {ticks}" { message: usize as Named, ticks: u64 as Named }
             = Row { complexity: 6, mix: [0, 0, 1, 1, 2] },
         /// let the next message overtake a message in flight
-        ReorderMessage "message {message} in flight is overtaken by the next" { message: usize as Named }
+        16: ReorderMessage "message {message} in flight is overtaken by the next" { message: usize as Named }
             = Row { complexity: 7, mix: [0, 0, 1, 0, 2] },
         /// cut the link from a node to a peer, in this direction only
-        CutLink "cut {node} to {peer}" { node: NodeId as Named, peer: NodeId as Named }
+        17: CutLink "cut {node} to {peer}" { node: NodeId as Named, peer: NodeId as Named }
             = Row { complexity: 5, mix: [0, 2, 0, 0, 1] },
         /// heal the link from a node to a peer, in this direction only
-        HealLink "heal {node} to {peer}" { node: NodeId as Named, peer: NodeId as Named }
+        18: HealLink "heal {node} to {peer}" { node: NodeId as Named, peer: NodeId as Named }
             = Row { complexity: 4, mix: [0, 2, 0, 0, 1] },
     }
 }
@@ -115,7 +147,7 @@ answers! { Outcome(names):
 impl Operation {
     /// The number of the first kind that is a fault of a single message or link direction. The other such kinds follow
     /// it.
-    pub(super) const FIRST_OF_NETWORK: usize = 13;
+    pub(super) const FIRST_OF_NETWORK: usize = OperationKind::DropMessage as usize;
 
     /// The operation for a partition of this many nodes: the index of each node is taken modulo `nodes`.
     ///

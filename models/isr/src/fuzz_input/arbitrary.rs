@@ -1,6 +1,7 @@
 //! Operations and configurations from a fuzzer's bytes, field by field. Any bytes give valid values.
 
 use super::{ACK_LEVELS, DELAY_MAX, NUMBER_MAX, READ_LEVELS};
+use crate::operation::OperationKind;
 use crate::{Operation, Rules, Settings};
 use arbitrary::{Arbitrary, Result, Unstructured};
 use highwater_invariants::{KeyId, MAX_NODES, NodeId, ValueId};
@@ -37,43 +38,47 @@ impl<'b> Arbitrary<'b> for Operation {
         let node = |bytes: &mut Unstructured<'_>| bytes.choose_index(MAX_NODES).map(NodeId::new);
         let key = |bytes: &mut Unstructured<'_>| bytes.int_in_range(0..=2).map(KeyId);
         let message = |bytes: &mut Unstructured<'_>| small(bytes, 0, NUMBER_MAX).map(usize::from);
-        Ok(match bytes.choose_index(Self::NAMES.len())? {
-            kind @ (0 | 1) => {
+        Ok(match *bytes.choose(&OperationKind::ALL)? {
+            kind @ (OperationKind::Write | OperationKind::Submit) => {
                 let levels = if bytes.ratio(15, 16)? { &ACK_LEVELS[..2] } else { &ACK_LEVELS };
                 let ack = *bytes.choose(levels)?;
                 let key = key(bytes)?;
                 let value = ValueId::from_index(u8::arbitrary(bytes)?.into())
                     .unwrap_or(Settings::PROBE_VALUE);
-                if kind == 0 {
+                if kind == OperationKind::Write {
                     Self::Write { ack, key, value }
                 } else {
                     Self::Submit { ack, key, value }
                 }
             }
-            2 => Self::Read {
+            OperationKind::Read => Self::Read {
                 level: *bytes.choose(&READ_LEVELS)?,
                 key: key(bytes)?,
                 node: bool::arbitrary(bytes)?.then(|| node(bytes)).transpose()?,
             },
-            3 => Self::LeaseRead { node: node(bytes)?, key: key(bytes)? },
-            4 => Self::Tick,
-            5 => Self::RunUntilIdle,
-            6 => Self::SetReplicaSlow { node: node(bytes)?, slow: bytes.arbitrary()? },
-            7 => Self::Fsync { node: node(bytes)? },
-            8 => Self::Crash { node: node(bytes)?, lose_unfsynced: bytes.arbitrary()? },
-            9 => Self::Restart { node: node(bytes)? },
-            10 => Self::Isolate { node: node(bytes)? },
-            11 => Self::Heal { node: node(bytes)? },
-            12 => Self::ControllerElect { node: node(bytes)? },
-            13 => Self::DropMessage { message: message(bytes)? },
-            14 => Self::DuplicateMessage { message: message(bytes)? },
-            15 => Self::DelayMessage {
+            OperationKind::LeaseRead => Self::LeaseRead { node: node(bytes)?, key: key(bytes)? },
+            OperationKind::Tick => Self::Tick,
+            OperationKind::RunUntilIdle => Self::RunUntilIdle,
+            OperationKind::SetReplicaSlow => {
+                Self::SetReplicaSlow { node: node(bytes)?, slow: bytes.arbitrary()? }
+            }
+            OperationKind::Fsync => Self::Fsync { node: node(bytes)? },
+            OperationKind::Crash => {
+                Self::Crash { node: node(bytes)?, lose_unfsynced: bytes.arbitrary()? }
+            }
+            OperationKind::Restart => Self::Restart { node: node(bytes)? },
+            OperationKind::Isolate => Self::Isolate { node: node(bytes)? },
+            OperationKind::Heal => Self::Heal { node: node(bytes)? },
+            OperationKind::ControllerElect => Self::ControllerElect { node: node(bytes)? },
+            OperationKind::DropMessage => Self::DropMessage { message: message(bytes)? },
+            OperationKind::DuplicateMessage => Self::DuplicateMessage { message: message(bytes)? },
+            OperationKind::DelayMessage => Self::DelayMessage {
                 message: message(bytes)?,
                 ticks: small(bytes, 0, NUMBER_MAX)?.into(),
             },
-            16 => Self::ReorderMessage { message: message(bytes)? },
-            17 => Self::CutLink { node: node(bytes)?, peer: node(bytes)? },
-            _ => Self::HealLink { node: node(bytes)?, peer: node(bytes)? },
+            OperationKind::ReorderMessage => Self::ReorderMessage { message: message(bytes)? },
+            OperationKind::CutLink => Self::CutLink { node: node(bytes)?, peer: node(bytes)? },
+            OperationKind::HealLink => Self::HealLink { node: node(bytes)?, peer: node(bytes)? },
         })
     }
 }

@@ -17,6 +17,7 @@
 mod arbitrary;
 pub mod mutate;
 
+use crate::operation::OperationKind;
 use crate::{Guard, Hw, IsrModel, Operation, Reads, Rules, Settings};
 use highwater_engine::model::Operation as _;
 use highwater_engine::run::Scenario;
@@ -104,37 +105,43 @@ impl Names {
         ValueId::from_index(index).unwrap_or(Settings::PROBE_VALUE)
     }
 
-    /// The numbers of kinds must never change, because stored inputs contain them.
+    /// Decodes the bytes of an operation.
     pub fn operation(&mut self, [kind, one, two, three]: [u8; RECORD]) -> Operation {
         let number = |byte| fold(byte, 0, NUMBER_MAX, 4);
         let ack = ACK_LEVELS[usize::from(fold(one, 0, 3, 2))];
         let node = self.node(one);
         let peer = self.node(two);
         let message = number(one).into();
-        match usize::from(kind) % Operation::NAMES.len() {
-            0 => Operation::Write { ack, key: self.key(two), value: self.value(three) },
-            1 => Operation::Submit { ack, key: self.key(two), value: self.value(three) },
-            2 => Operation::Read {
+        match OperationKind::ALL[usize::from(kind) % OperationKind::ALL.len()] {
+            OperationKind::Write => {
+                Operation::Write { ack, key: self.key(two), value: self.value(three) }
+            }
+            OperationKind::Submit => {
+                Operation::Submit { ack, key: self.key(two), value: self.value(three) }
+            }
+            OperationKind::Read => Operation::Read {
                 level: READ_LEVELS[usize::from(one % 3)],
                 key: self.key(two),
                 node: three.checked_sub(1).map(|node| self.node(node)),
             },
-            3 => Operation::LeaseRead { node, key: self.key(two) },
-            4 => Operation::Tick,
-            5 => Operation::RunUntilIdle,
-            6 => Operation::SetReplicaSlow { node, slow: two % 2 == 1 },
-            7 => Operation::Fsync { node },
-            8 => Operation::Crash { node, lose_unfsynced: two % 2 == 1 },
-            9 => Operation::Restart { node },
-            10 => Operation::Isolate { node },
-            11 => Operation::Heal { node },
-            12 => Operation::ControllerElect { node },
-            13 => Operation::DropMessage { message },
-            14 => Operation::DuplicateMessage { message },
-            15 => Operation::DelayMessage { message, ticks: number(two).into() },
-            16 => Operation::ReorderMessage { message },
-            17 => Operation::CutLink { node, peer },
-            _ => Operation::HealLink { node, peer },
+            OperationKind::LeaseRead => Operation::LeaseRead { node, key: self.key(two) },
+            OperationKind::Tick => Operation::Tick,
+            OperationKind::RunUntilIdle => Operation::RunUntilIdle,
+            OperationKind::SetReplicaSlow => Operation::SetReplicaSlow { node, slow: two % 2 == 1 },
+            OperationKind::Fsync => Operation::Fsync { node },
+            OperationKind::Crash => Operation::Crash { node, lose_unfsynced: two % 2 == 1 },
+            OperationKind::Restart => Operation::Restart { node },
+            OperationKind::Isolate => Operation::Isolate { node },
+            OperationKind::Heal => Operation::Heal { node },
+            OperationKind::ControllerElect => Operation::ControllerElect { node },
+            OperationKind::DropMessage => Operation::DropMessage { message },
+            OperationKind::DuplicateMessage => Operation::DuplicateMessage { message },
+            OperationKind::DelayMessage => {
+                Operation::DelayMessage { message, ticks: number(two).into() }
+            }
+            OperationKind::ReorderMessage => Operation::ReorderMessage { message },
+            OperationKind::CutLink => Operation::CutLink { node, peer },
+            OperationKind::HealLink => Operation::HealLink { node, peer },
         }
     }
 }

@@ -4,6 +4,7 @@
 //! wrong, and is sometimes ignored, because refusals must be tested too.
 
 use super::KindWeights;
+use crate::operation::OperationKind;
 use crate::{Operation, Settings};
 use highwater_base::dice::Dice;
 use highwater_invariants::{AckLevel, KeyId, NodeId, NodeSet, ReadLevel, ValueId};
@@ -39,73 +40,82 @@ pub(super) fn draw(
         let drawn = guess.dice.below(total);
         let kind: u32 = ends.iter().map(|&end| u32::from(end <= drawn)).sum();
         // No kind is drawn if all weights are zero.
-        DRAWN.get(kind as usize).unwrap_or(&DRAWN[0])(&mut guess)
+        let kind = OperationKind::ALL.get(kind as usize).unwrap_or(&OperationKind::Write);
+        operation(*kind, &mut guess)
     }));
 }
 
-/// A function for each kind of operation, which draws one.
-const DRAWN: [fn(&mut EstimatedState<'_>) -> Operation; Operation::NAMES.len()] = [
-    |state| Operation::Write { ack: state.ack(), key: state.key(), value: state.value() },
-    |state| Operation::Submit { ack: state.ack(), key: state.key(), value: state.value() },
-    |state| {
-        let (level, node) = state.level();
-        Operation::Read { level, key: state.key(), node }
-    },
-    |state| Operation::LeaseRead { node: state.likely_leader(), key: state.key() },
-    |_| Operation::Tick,
-    |_| Operation::RunUntilIdle,
-    |state| {
-        let slow = state.dice.chance(1, 2);
-        let followers = state.followers();
-        let are_slow = state.slow;
-        let likely = if slow { followers.without(are_slow) } else { followers.and(are_slow) };
-        let node = state.biased_node(likely);
-        let change = if slow { NodeSet::insert } else { NodeSet::remove };
-        change(&mut state.slow, node);
-        Operation::SetReplicaSlow { node, slow }
-    },
-    |state| Operation::Fsync { node: state.biased_node(state.alive) },
-    |state| {
-        let node = state.biased_node(state.alive);
-        state.alive.remove(node);
-        Operation::Crash { node, lose_unfsynced: state.dice.chance(2, 3) }
-    },
-    |state| {
-        let node = state.biased_node(state.nodes.without(state.alive));
-        state.alive.insert(node);
-        state.cut.remove(node);
-        Operation::Restart { node }
-    },
-    |state| {
-        let node = state.biased_node(state.alive.without(state.cut));
-        state.cut.insert(node);
-        Operation::Isolate { node }
-    },
-    |state| {
-        let node = state.biased_node(state.cut.and(state.alive));
-        state.cut.remove(node);
-        Operation::Heal { node }
-    },
-    |state| {
-        state.leader = state.biased_node(state.followers());
-        Operation::ControllerElect { node: state.leader }
-    },
-    |state| Operation::DropMessage { message: state.message() },
-    |state| Operation::DuplicateMessage { message: state.message() },
-    |state| Operation::DelayMessage {
-        ticks: state.dice.pick(&[1, 1, 2, 3, 5]),
-        message: state.message(),
-    },
-    |state| Operation::ReorderMessage { message: state.message() },
-    |state| {
-        let (node, peer) = state.link();
-        Operation::CutLink { node, peer }
-    },
-    |state| {
-        let (node, peer) = state.link();
-        Operation::HealLink { node, peer }
-    },
-];
+/// Draws an operation of this kind.
+fn operation(kind: OperationKind, state: &mut EstimatedState<'_>) -> Operation {
+    match kind {
+        OperationKind::Write => {
+            Operation::Write { ack: state.ack(), key: state.key(), value: state.value() }
+        }
+        OperationKind::Submit => {
+            Operation::Submit { ack: state.ack(), key: state.key(), value: state.value() }
+        }
+        OperationKind::Read => {
+            let (level, node) = state.level();
+            Operation::Read { level, key: state.key(), node }
+        }
+        OperationKind::LeaseRead => {
+            Operation::LeaseRead { node: state.likely_leader(), key: state.key() }
+        }
+        OperationKind::Tick => Operation::Tick,
+        OperationKind::RunUntilIdle => Operation::RunUntilIdle,
+        OperationKind::SetReplicaSlow => {
+            let slow = state.dice.chance(1, 2);
+            let followers = state.followers();
+            let are_slow = state.slow;
+            let likely = if slow { followers.without(are_slow) } else { followers.and(are_slow) };
+            let node = state.biased_node(likely);
+            let change = if slow { NodeSet::insert } else { NodeSet::remove };
+            change(&mut state.slow, node);
+            Operation::SetReplicaSlow { node, slow }
+        }
+        OperationKind::Fsync => Operation::Fsync { node: state.biased_node(state.alive) },
+        OperationKind::Crash => {
+            let node = state.biased_node(state.alive);
+            state.alive.remove(node);
+            Operation::Crash { node, lose_unfsynced: state.dice.chance(2, 3) }
+        }
+        OperationKind::Restart => {
+            let node = state.biased_node(state.nodes.without(state.alive));
+            state.alive.insert(node);
+            state.cut.remove(node);
+            Operation::Restart { node }
+        }
+        OperationKind::Isolate => {
+            let node = state.biased_node(state.alive.without(state.cut));
+            state.cut.insert(node);
+            Operation::Isolate { node }
+        }
+        OperationKind::Heal => {
+            let node = state.biased_node(state.cut.and(state.alive));
+            state.cut.remove(node);
+            Operation::Heal { node }
+        }
+        OperationKind::ControllerElect => {
+            state.leader = state.biased_node(state.followers());
+            Operation::ControllerElect { node: state.leader }
+        }
+        OperationKind::DropMessage => Operation::DropMessage { message: state.message() },
+        OperationKind::DuplicateMessage => Operation::DuplicateMessage { message: state.message() },
+        OperationKind::DelayMessage => Operation::DelayMessage {
+            ticks: state.dice.pick(&[1, 1, 2, 3, 5]),
+            message: state.message(),
+        },
+        OperationKind::ReorderMessage => Operation::ReorderMessage { message: state.message() },
+        OperationKind::CutLink => {
+            let (node, peer) = state.link();
+            Operation::CutLink { node, peer }
+        }
+        OperationKind::HealLink => {
+            let (node, peer) = state.link();
+            Operation::HealLink { node, peer }
+        }
+    }
+}
 
 struct EstimatedState<'d> {
     dice: &'d mut Dice,

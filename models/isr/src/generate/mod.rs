@@ -7,6 +7,7 @@ mod guess;
 
 pub(crate) use fixed::{IGNORED, WithFixed};
 
+use crate::operation::OperationKind;
 use crate::{IsrModel, Operation, Rules, Settings};
 use highwater_base::dice::Dice;
 use highwater_engine::model::Kind;
@@ -93,12 +94,13 @@ impl Generator {
 /// Draws a sequence's own weights. At least one kind of write and one kind that advances time always remain.
 fn swarm(weights: &mut KindWeights, left_out: u32, dice: &mut Dice) {
     search::swarm(weights, left_out, dice);
-    let [write, submit, _, _, tick, ..] = weights;
-    if *write == 0 && *submit == 0 {
-        *write = 8;
+    let [write, submit, tick] = [OperationKind::Write, OperationKind::Submit, OperationKind::Tick]
+        .map(|kind| kind as usize);
+    if weights[write] == 0 && weights[submit] == 0 {
+        weights[write] = 8;
     }
-    if *write == 0 && *tick == 0 {
-        *tick = 8;
+    if weights[write] == 0 && weights[tick] == 0 {
+        weights[tick] = 8;
     }
 }
 
