@@ -2,12 +2,12 @@
 //! scenarios convert both ways without loss.
 
 use crate::support::files::{files, isr_regressions, project};
-use crate::support::isr::{parse, read};
+use crate::support::isr::{parse, read, without_each_rule};
 use highwater::fuzz::{Coverage, Feature, Fuzzed, features_of, minimize, scenario_file};
 use highwater::invariants::{GENERAL, InvariantId};
 use highwater::isr::fuzz::{IsrBytes, differential, fuzz};
 use highwater::isr::fuzz_input::{FUZZ_INPUT_VERSION, decode, encode, mutate};
-use highwater::isr::{Branch, Guard, Hw, IsrModel, Operation, Rules, Settings, Variant};
+use highwater::isr::{Branch, Hw, IsrModel, Operation, Rules, Settings, Variant};
 use highwater::model::{Kind, Operation as _};
 use highwater::run::{Scenario, run};
 use highwater::scenario::{Expectation, ScenarioFile};
@@ -76,13 +76,14 @@ fn every_target_takes_every_seed_and_finds_nothing() {
 #[test]
 fn the_seeds_show_the_need_for_all_rules_but_one() {
     let seeds: Vec<_> = seeds().into_iter().map(|(_, bytes)| decode(&bytes).unwrap()).collect();
-    let is_shown = |guard| {
+    let is_shown = |rules| {
         seeds.iter().cloned().any(|mut input| {
-            input.model.settings.rules = HARDENED.without(guard);
+            input.model.settings.rules = rules;
             !input.verdict().failures.is_empty()
         })
     };
-    let missed = Guard::ALL.iter().filter(|&&it| !is_shown(it)).map(|it| it.name());
+    let all = without_each_rule(Variant::Hardened).into_iter();
+    let missed = all.filter(|&(_, rules)| !is_shown(rules)).map(|(name, _)| name);
     assert_eq!(missed.collect::<Vec<_>>(), ["wait-above-min-insync"]);
 }
 
@@ -184,11 +185,11 @@ fn requested_rules_override_those_of_the_input() {
 #[test]
 fn invalid_inputs_are_refused_with_a_reason() {
     let short = [FUZZ_INPUT_VERSION, 1, 0, 0];
-    let other = FUZZ_INPUT_VERSION + 1;
     for (bytes, why) in [
         (&[][..], "0 bytes are too few"),
         (&short, "4 bytes are too few"),
-        (&[other; 64], "its version is 2"),
+        (&[2; 64], "it disables rule 50"),
+        (&[3; 64], "its version is 3"),
     ] {
         let reason = decode(bytes).unwrap_err();
         assert!(reason.starts_with(why), "{reason}");

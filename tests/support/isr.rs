@@ -5,6 +5,7 @@ use highwater::isr::{
     Generator, GroupBuilder, IsrEvent, IsrGroup, IsrModel, Rules, Trace, TraceEvent, Variant,
     WriteReason, WriteResult,
 };
+use highwater::model::Model;
 use highwater::scenario::ScenarioFile;
 use highwater::search::{Campaign, Results, Stop};
 use std::collections::BTreeMap;
@@ -65,6 +66,14 @@ pub fn scenario(variant: &str, operations: &str) -> ScenarioFile<IsrModel> {
             "parameters": {{"variant": "{variant}", "nodes": ["a", "b", "c"]}},
             "operations": [{operations}]}}"#
     ))
+}
+
+/// The name of each rule, including those that `Guard` lacks, with the rules of `variant` without it.
+pub fn without_each_rule(variant: Variant) -> Vec<(&'static str, Rules)> {
+    let mut model = IsrModel::default();
+    model.settings.rules = Rules::of(variant);
+    let rules = IsrModel::rules();
+    rules.iter().map(|rule| (rule.name(), rule.taken_from(&model).settings.rules)).collect()
 }
 
 pub fn generator(variant: Variant) -> Generator {

@@ -57,7 +57,7 @@ pub trait ProtocolRule: Copy + Send + Sync + 'static {
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Rules<R> {
     pub(crate) variant: Variant,
-    /// A bit for each enabled rule.
+    /// A bit for each enabled rule of `R`. Higher bits are the disabled rules of a longer list: see [`Self::relisted`].
     pub(crate) on: u32,
     pub(crate) of: PhantomData<R>,
 }
@@ -95,6 +95,24 @@ impl<R: ProtocolRule> Rules<R> {
     #[must_use]
     pub fn without(self, rule: R) -> Self {
         Self { on: self.on & !(1 << rule.number()), ..self }
+    }
+
+    /// The same variant and disabled rules for the list `L`. One of `R` and `L` must begin with the other.
+    ///
+    /// A released list cannot grow, so its model keeps later rules in a longer, private list. Converting to the shorter
+    /// list and back loses nothing.
+    #[doc(hidden)]
+    #[inline]
+    pub const fn relisted<L: ProtocolRule>(self) -> Rules<L> {
+        const fn only_in_one<R: ProtocolRule, L: ProtocolRule>(variant: Variant) -> u32 {
+            Rules::<R>::of(variant).on ^ Rules::<L>::of(variant).on
+        }
+        const { assert!(L::ALL.len() <= u32::BITS as usize, "too many rules: widen `Rules::on`") };
+        let only_in_one = match self.variant {
+            Variant::Published => const { only_in_one::<R, L>(Variant::Published) },
+            Variant::Hardened => const { only_in_one::<R, L>(Variant::Hardened) },
+        };
+        Rules { variant: self.variant, on: self.on ^ only_in_one, of: PhantomData }
     }
 
     /// The rules of the variant that are disabled.

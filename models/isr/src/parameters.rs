@@ -1,6 +1,7 @@
 //! The parameters and the rules of a partition.
 
-use crate::{ConfigurationError, Guard, Hw, IsrModel, Offers, Reads, Rules};
+use crate::protocol::guards::AnyGuard;
+use crate::{ConfigurationError, Hw, IsrModel, Offers, Reads, Rules};
 use highwater_engine::model::{BadParameter, Parameter, Rule, Scope};
 use highwater_sim::{NUMBER_MAX, ScenarioNames, Variant, parameters};
 use serde_json::{Value, json};
@@ -153,21 +154,22 @@ pub(super) fn complete(model: &mut IsrModel) -> Result<(), BadParameter> {
 
 /// A rule for each guard.
 pub(super) fn rules() -> Vec<Rule<IsrModel>> {
-    let rule = |&guard: &Guard| {
+    let rule = |&guard: &AnyGuard| {
         let is_on = move |model: &IsrModel| {
-            let Rules { hw, guards, .. } = model.settings.rules;
+            let (hw, guards) = (model.settings.rules.hw, model.settings.rules.all_guards());
             // With `known-per-node`, a node learns only from packets that match its log, so `ApplyMatching` is not
             // needed.
-            let is_needed = hw == Hw::Shared || guard != Guard::ApplyMatching;
+            let is_needed = hw == Hw::Shared || guard != AnyGuard::ApplyMatching;
             let is_known = is_needed && highwater_sim::Rules::of(guards.variant()).has(guard);
             is_known.then(|| guards.has(guard))
         };
-        let switch_off =
-            move |model: &mut IsrModel| model.settings.rules = model.settings.rules.without(guard);
+        let switch_off = move |model: &mut IsrModel| {
+            model.settings.rules = model.settings.rules.without_any(guard);
+        };
         let path = guard.place();
         let catcher = guard.catcher().name();
         let note = format!("models/isr/src/protocol/{path}; without it: {catcher}");
         Rule::of(guard.name(), guard.statement(), is_on, switch_off).noting(note)
     };
-    Guard::ALL.iter().map(rule).collect()
+    AnyGuard::ALL.iter().map(rule).collect()
 }

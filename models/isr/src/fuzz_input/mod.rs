@@ -2,9 +2,10 @@
 //!
 //! | bytes | meaning |
 //! |---|---|
-//! | 1 | [`FUZZ_INPUT_VERSION`]; an input of another version is refused |
-//! | 4 | the rules: the variant, then a bit mask of the guards that are off, lowest byte first |
+//! | 1 | the version: [`FUZZ_INPUT_VERSION`], which is 1, or 2; an input of another version is refused |
+//! | 4 | the rules: the variant, then a bit mask of the [`Guard`]s that are off, lowest byte first |
 //! | 8 | the configuration: nodes, leader, min.insync.replicas, lag timeout, retention, delay, ack timeout, lease |
+//! | 4 | only in version 2: a bit mask of the later guards that are off, lowest byte first |
 //! | 4 each | the operations: kind, then up to three arguments |
 //!
 //! Every field is one byte. Numbers in range stand for themselves; other numbers are mapped to the smallest values of
@@ -12,26 +13,38 @@
 //! recent distinct value*, so that the remaining operations stay meaningful when some are removed. Keys and values are
 //! numbered in order of first use.
 //!
+//! A *later guard* is a rule of `highwater list rules` that [`Guard`] lacks. Version 1 has all later guards of its
+//! variant, so [`encode`] writes version 2 only if one is off. An input that disables an unknown guard is refused,
+//! because it would mean another scenario in the release that has the guard.
+//!
 //! [`encode`] returns the canonical form of an input: decoding and encoding it again changes nothing.
 
 mod arbitrary;
 pub mod mutate;
 
 use crate::operation::OperationKind;
+use crate::protocol::guards::AnyGuard;
 use crate::{Guard, Hw, IsrModel, Operation, Reads, Rules, Settings};
 use highwater_engine::model::Operation as _;
 use highwater_engine::run::Scenario;
 use highwater_invariants::{AckLevel, KeyId, MAX_NODES, NodeId, ReadLevel, ValueId};
 use highwater_sim::{Variant, number_of};
 
-/// First byte of every input. Increment it whenever the meaning of any byte changes.
+/// First byte of an input, unless it disables a later guard.
 pub const FUZZ_INPUT_VERSION: u8 = 1;
+/// First byte of an input that has a bit mask of later guards. Stored inputs keep their meaning, so any other change of
+/// the format needs a further version.
+const LATER_VERSION: u8 = 2;
 
 /// Maximum number of operations in an input; the rest is ignored.
 pub const OPERATIONS_MAX: usize = 256;
 
-/// Bytes before the first operation.
+/// Bytes of the version, the rules and the configuration.
 const HEADER: usize = 13;
+/// Bytes of the configuration.
+const NUMBERS: usize = 8;
+/// Bytes of the bit mask of later guards.
+const LATER_MASK: usize = 4;
 /// Bytes of an operation.
 const RECORD: usize = 4;
 
@@ -48,25 +61,46 @@ const DELAY_MAX: u8 = 16;
 /// Encodes a lease duration of -1, with which no lease is ever valid.
 const NO_LEASE: u8 = 255;
 
-// The bit mask of guards has three bytes; with more guards the input format must change.
-const _: () = assert!(Guard::ALL.len() <= 24);
+// The two bit masks have three and four bytes.
+const _: () = assert!(Guard::ALL.len() == 24 && AnyGuard::ALL.len() <= 24 + 8 * LATER_MASK);
 
 /// Decodes a scenario from bytes.
 ///
 /// # Errors
-/// If the version differs, or the bytes are too few for a configuration. All other bytes are valid.
+/// If the version or a disabled guard is unknown, or the bytes are too few for a configuration. All other bytes are
+/// valid.
 pub fn decode(bytes: &[u8]) -> Result<Scenario<IsrModel>, String> {
-    if let Some(version) = bytes.first().filter(|&&version| version != FUZZ_INPUT_VERSION) {
-        let read = FUZZ_INPUT_VERSION;
-        return Err(format!(
-            "its version is {version}, but this version of highwater reads {read}"
-        ));
-    }
-    let (header, records) = bytes.split_first_chunk::<HEADER>().ok_or_else(|| {
-        format!("{} bytes are too few: a configuration alone takes {HEADER}", bytes.len())
+    let Parts { rules, numbers, records } = parts(bytes)?;
+    Ok(scenario(settings(numbers, rules), records))
+}
+
+/// The rules of an input, and the bytes of its configuration and operations.
+struct Parts<'b> {
+    rules: Rules,
+    numbers: [u8; NUMBERS],
+    records: &'b [[u8; RECORD]],
+}
+
+fn parts(bytes: &[u8]) -> Result<Parts<'_>, String> {
+    let size = match bytes.first() {
+        None | Some(&FUZZ_INPUT_VERSION) => HEADER,
+        Some(&LATER_VERSION) => HEADER + LATER_MASK,
+        Some(version) => {
+            return Err(format!(
+                "its version is {version}, but this version of highwater reads \
+                 {FUZZ_INPUT_VERSION} and {LATER_VERSION}"
+            ));
+        }
+    };
+    let (header, records) = bytes.split_at_checked(size).ok_or_else(|| {
+        format!("{} bytes are too few: a configuration alone takes {size}", bytes.len())
     })?;
-    let &[_, variant, low, middle, high, ref numbers @ ..] = header;
-    Ok(scenario(settings(*numbers, rules(variant, [low, middle, high])), records.as_chunks().0))
+    // In version 1, the mask of later guards stays 0.
+    let mut padded = [0; HEADER + LATER_MASK];
+    padded[..size].copy_from_slice(header);
+    let [_, variant, m0, m1, m2, numbers @ .., m3, m4, m5, m6] = padded;
+    let off = u64::from_le_bytes([m0, m1, m2, m3, m4, m5, m6, 0]);
+    Ok(Parts { rules: rules(variant, off)?, numbers, records: records.as_chunks().0 })
 }
 
 fn scenario(settings: Settings, records: &[[u8; RECORD]]) -> Scenario<IsrModel> {
@@ -146,7 +180,7 @@ impl Names {
     }
 }
 
-pub(super) fn settings(numbers: [u8; HEADER - 5], rules: Rules) -> Settings {
+pub(super) fn settings(numbers: [u8; NUMBERS], rules: Rules) -> Settings {
     let [nodes, leader, min_insync, lag, retention, delay, ack, lease] = numbers;
     let nodes = fold(nodes, 2, MAX_NODES as u8, 4);
     Settings {
@@ -166,11 +200,28 @@ pub(super) fn settings(numbers: [u8; HEADER - 5], rules: Rules) -> Settings {
     }
 }
 
-fn rules(variant: u8, [low, middle, high]: [u8; 3]) -> Rules {
+/// The rules of a variant, without the guards in the bit mask `off`.
+fn rules(variant: u8, off: u64) -> Result<Rules, String> {
+    let known = AnyGuard::ALL.len();
+    if off >> known != 0 {
+        let number = off.ilog2() + 1;
+        return Err(format!(
+            "it disables rule {number}, but this version of highwater has {known} rules"
+        ));
+    }
     let variant = Variant::ALL[usize::from(variant) % Variant::ALL.len()];
-    let off = u32::from_le_bytes([low, middle, high, 0]);
-    let off = Guard::ALL.iter().filter(|&&guard| off >> guard as u32 & 1 != 0);
-    off.fold(Rules::of(variant), |rules, &guard| rules.without(guard))
+    let off = AnyGuard::ALL.iter().filter(|&&guard| off >> guard as u32 & 1 != 0);
+    Ok(off.fold(Rules::of(variant), |rules, &guard| rules.without_any(guard)))
+}
+
+/// The bit mask of the disabled guards.
+fn mask(rules: Rules) -> u64 {
+    rules.all_guards().disabled().map(|guard| 1 << guard as u32).sum()
+}
+
+/// Bytes before the first operation, in the canonical form of an input with these rules.
+fn header_size(rules: Rules) -> usize {
+    if mask(rules) >> Guard::ALL.len() == 0 { HEADER } else { HEADER + LATER_MASK }
 }
 
 /// The canonical encoding of a scenario.
@@ -184,8 +235,7 @@ pub fn encode(scenario: &Scenario<IsrModel>) -> Result<Vec<u8>, String> {
         let number = operations.len();
         return Err(format!("at operations: {number} operations are more than {OPERATIONS_MAX}"));
     }
-    let header = header(&model.settings).map_err(|error| format!("at parameters.{error}"))?;
-    let mut bytes = header.to_vec();
+    let mut bytes = header(&model.settings).map_err(|error| format!("at parameters.{error}"))?;
     let mut keys = Vec::new();
     let mut values = Vec::new();
     for (index, operation) in operations.iter().enumerate() {
@@ -253,20 +303,21 @@ fn small(field: &str, number: u64, max: u8) -> Result<u8, String> {
     })
 }
 
-fn header(settings: &Settings) -> Result<[u8; HEADER], String> {
+fn header(settings: &Settings) -> Result<Vec<u8>, String> {
     let Rules { guards, hw, reads } = settings.rules;
     let unusual = [("hw", hw != Hw::default()), ("reads", reads != Reads::default())];
     if let Some((field, _)) = unusual.into_iter().find(|(_, is_so)| *is_so) {
         return Err(format!("{field}: a fuzz input can encode only the default"));
     }
-    let off = guards.disabled().fold(0_u32, |off, guard| off | 1 << guard as u32);
-    let [low, middle, high, _] = off.to_le_bytes();
+    let size = header_size(settings.rules);
+    let version = if size == HEADER { FUZZ_INPUT_VERSION } else { LATER_VERSION };
+    let [low, middle, high, later @ .., _] = mask(settings.rules).to_le_bytes();
+    let rules = [version, guards.variant() as u8, low, middle, high];
+    Ok([&rules[..], &numbers(settings)?, &later[..size - HEADER]].concat())
+}
+
+fn numbers(settings: &Settings) -> Result<[u8; NUMBERS], String> {
     Ok([
-        FUZZ_INPUT_VERSION,
-        guards.variant() as u8,
-        low,
-        middle,
-        high,
         settings.nodes as u8,
         settings.leader.index() as u8,
         settings.min_insync_replicas as u8,
@@ -278,4 +329,64 @@ fn header(settings: &Settings) -> Result<[u8; HEADER], String> {
         u64::try_from(settings.lease_duration_ticks)
             .map_or(Ok(NO_LEASE), |ticks| small("lease_duration", ticks, NUMBER_MAX))?,
     ])
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use highwater_base::dice::Dice;
+
+    const HARDENED: Rules = Rules::of(Variant::Hardened);
+    /// `hardened` without the first and the last [`Guard`], and a tick.
+    const STORED: [u8; 17] = [1, 1, 0x01, 0, 0x80, 3, 0, 2, 3, 8, 1, 32, 4, 4, 0, 0, 0];
+
+    /// [`STORED`] in version 2, with this mask of later guards.
+    fn with_mask(later: u32) -> Vec<u8> {
+        [&[2], &STORED[1..13], &later.to_le_bytes(), &STORED[13..]].concat()
+    }
+
+    #[test]
+    fn only_a_disabled_later_guard_needs_version_2() {
+        let stored = HARDENED.without(Guard::EpochCheck).without(Guard::AdmitOnMinInsync);
+        let later = with_mask(1 << (AnyGuard::TestOnly as usize - Guard::ALL.len()));
+        for (bytes, rules, canonical) in [
+            (&STORED[..], stored, &STORED[..]),
+            (&with_mask(0), stored, &STORED),
+            (&later, stored.without_any(AnyGuard::TestOnly), &later),
+        ] {
+            let input = decode(bytes).unwrap();
+            assert_eq!(input.model.settings, Settings { rules, ..Settings::DEFAULTS });
+            assert_eq!(input.operations, [Operation::Tick]);
+            assert_eq!(encode(&input).unwrap(), canonical);
+        }
+    }
+
+    #[test]
+    fn an_unknown_guard_or_a_short_mask_is_refused() {
+        let known = AnyGuard::ALL.len();
+        for number in [known + 1, 56] {
+            let reason = decode(&with_mask(1 << (number - 25))).unwrap_err();
+            assert!(reason.starts_with(&format!("it disables rule {number}, ")), "{reason}");
+        }
+        let reason = decode(&with_mask(0)[..16]).unwrap_err();
+        assert_eq!(reason, "16 bytes are too few: a configuration alone takes 17");
+    }
+
+    #[test]
+    fn mutants_have_the_same_operations_in_both_versions() {
+        let later = HARDENED.without_any(AnyGuard::TestOnly);
+        let (mut first, mut second) = (STORED.to_vec(), with_mask(0));
+        for seed in 0..500 {
+            let operations_max = [0, 1, 30, 30, 30][seed as usize % 5];
+            let changed = |bytes: &[u8], header: usize, rules| {
+                let (size, dice) = (header + operations_max * RECORD, &mut Dice::new(seed, 0));
+                let mutant = mutate::mutant(bytes, size, rules, dice);
+                mutate::cross(&mutant, bytes, size, rules, dice)
+            };
+            first = changed(&first, 13, HARDENED);
+            second = changed(&second, 17, later);
+            assert_eq!((&first[5..13], &first[13..]), (&second[5..13], &second[17..]));
+            assert_eq!(decode(&second).unwrap().model.settings.rules, later);
+        }
+    }
 }

@@ -1,12 +1,12 @@
 //! Mutates the operations of inputs instead of their bytes.
 
-use super::{FUZZ_INPUT_VERSION, HEADER, OPERATIONS_MAX, RECORD, encode, header, scenario};
+use super::{NUMBERS, OPERATIONS_MAX, RECORD, encode, header_size, numbers, parts, scenario};
 use crate::{Generator, Operation, Rules, Settings};
 use arbitrary::Unstructured;
 use highwater_base::dice::Dice;
 use highwater_engine::search::Source;
 
-type Input = highwater_fuzzing::Records<{ HEADER - 5 }>;
+type Input = highwater_fuzzing::Records<NUMBERS>;
 
 /// One in so many mutants is a run of a search. Its operations fit each other, which small changes take long to achieve.
 const GENERATED_ONE_IN: u32 = 2;
@@ -56,20 +56,17 @@ pub fn cross(one: &[u8], other: &[u8], max_size: usize, rules: Rules, dice: &mut
 }
 
 fn split(bytes: &[u8]) -> Input {
-    let ([_, _, _, _, _, settings @ ..], records) = match bytes.split_first_chunk::<HEADER>() {
-        Some((&header @ [FUZZ_INPUT_VERSION, ..], records)) => (header, records),
-        _ => (header(&Settings::DEFAULTS).unwrap_or_default(), &[][..]),
+    let (settings, records) = match parts(bytes) {
+        Ok(parts) => (parts.numbers, parts.records.to_vec()),
+        Err(_) => (numbers(&Settings::DEFAULTS).unwrap_or_default(), Vec::new()),
     };
-    Input {
-        settings,
-        records: records.as_chunks().0.to_vec(),
-        kinds: Operation::NAMES.len() as u32,
-    }
+    Input { settings, records, kinds: Operation::NAMES.len() as u32 }
 }
 
 /// The canonical encoding under `rules`, in at most `max_size` bytes.
 fn canonical(mut input: Input, max_size: usize, rules: Rules) -> Vec<u8> {
-    input.records.truncate(OPERATIONS_MAX.min(max_size.saturating_sub(HEADER) / RECORD));
+    let room = max_size.saturating_sub(header_size(rules));
+    input.records.truncate(OPERATIONS_MAX.min(room / RECORD));
     // A decoded input can always be encoded.
     encode(&scenario(super::settings(input.settings, rules), &input.records)).unwrap_or_default()
 }

@@ -1,29 +1,63 @@
 //! The guards that keep the partition safe and live, and the set of them that a partition follows.
 //!
 //! A guard has a statement, one place that enforces it, and an invariant that fails without it. A variant is a set of
-//! guards; `highwater ablate` disables each in turn, and finds the violation. To add a guard, add a line to the list
-//! below, and enforce it in the protocol.
+//! guards; `highwater ablate` disables each in turn, and finds the violation.
+//!
+//! # Add a guard
+//!
+//! 1. Add a line at the end of the list below, after `@later`. Never move or remove a line, because fuzz inputs store
+//!    positions. Commands, files and [`Rules::from_name`] need nothing else.
+//! 2. Enforce it with `self.has(AnyGuard::Name)` in the file that the line names. If an invariant of the protocol's
+//!    rules demands the same check, add the guard to its clause in `follows` of `steps.rs`.
+//! 3. Run `highwater ablate --rule NAME --out corpus/regressions`, which saves its counterexample. Add its row to
+//!    `MATRIX` in `tests/isr/ablation.rs`, and to `docs/reference/protocols.md` if it is not published.
+//!
+//! Scenarios and fuzz inputs list only the guards that are off, so a later guard is on in all older files of the
+//! variants that have it. They keep their results only if the guard names a check that the protocol already makes. So
+//! mark it as published if `published` makes the check, and if the check is part of another guard, require both. A
+//! guard with new behaviour first needs a parameter for the revision, as in `models/isr-distributed/src/revision/`.
 
 use crate::protocol::knowledge::{Hw, Reads};
 use highwater_invariants::InvariantId;
 use highwater_sim::{Variant, rules};
 use std::fmt;
 
+/// Declares [`Guard`] from the lines before `@later`, and [`AnyGuard`] from all lines.
 macro_rules! guards {
-    ($($name:ident, $text:literal, $published:literal, $catcher:ident, $place:literal, $statement:literal;)*) => {
+    (
+        $($name:ident, $text:literal, $published:literal, $catcher:ident, $place:literal, $statement:literal;)*
+        @later $($later:tt)*
+    ) => {
         rules! {
             /// A rule that keeps the partition safe or live.
+            ///
+            /// This list does not grow. Disable a later rule of `highwater list rules` by [`Rules::from_name`].
             pub enum Guard { $($name, $text, $published, $statement;)* }
         }
 
-        impl Guard {
-            /// An invariant that fails without the guard.
-            pub const fn catcher(self) -> InvariantId {
+        #[cfg(not(test))]
+        any_guard! { $($name, $text, $published, $catcher, $place, $statement;)* $($later)* }
+        #[cfg(test)]
+        any_guard! {
+            $($name, $text, $published, $catcher, $place, $statement;)* $($later)*
+            TestOnly, "test-only", false, Recovery, "guards.rs", "a later guard for unit tests, which nothing enforces";
+        }
+    };
+}
+
+macro_rules! any_guard {
+    ($($name:ident, $text:literal, $published:literal, $catcher:ident, $place:literal, $statement:literal;)*) => {
+        rules! {
+            /// A [`Guard`], or a later guard. It is private, so that it can grow.
+            pub(crate) enum AnyGuard { $($name, $text, $published, $statement;)* }
+        }
+
+        impl AnyGuard {
+            pub(crate) const fn catcher(self) -> InvariantId {
                 match self { $(Self::$name => InvariantId::$catcher),* }
             }
 
-            /// The file in `models/isr/src/protocol/` that enforces the guard.
-            pub const fn place(self) -> &'static str {
+            pub(crate) const fn place(self) -> &'static str {
                 match self { $(Self::$name => $place),* }
             }
         }
@@ -80,12 +114,26 @@ guards! {
         "catch-up is repeated while a follower lacks entries for longer than the network delay";
     AdmitOnMinInsync, "admit-on-min-insync", true, MinInsyncAdmission, "client.rs",
         "an ALL_ISR write is refused, and not appended, while the ISR is below min.insync.replicas";
+    // The lines above are the released enum `Guard`, which cannot get another variant.
+    @later
+}
+
+impl Guard {
+    /// An invariant that fails without the guard.
+    pub const fn catcher(self) -> InvariantId {
+        AnyGuard::ALL[self as usize].catcher()
+    }
+
+    /// The file in `models/isr/src/protocol/` that enforces the guard.
+    pub const fn place(self) -> &'static str {
+        AnyGuard::ALL[self as usize].place()
+    }
 }
 
 /// The enabled guards, and how nodes learn the high watermark.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Rules {
-    /// The guards of a variant, without disabled ones.
+    /// The guards of a variant, without disabled ones. It also stores the later guards, but its methods omit them.
     pub guards: highwater_sim::Rules<Guard>,
     /// How nodes learn the high watermark.
     pub hw: Hw,
@@ -105,28 +153,103 @@ impl Rules {
         Self { guards: self.guards.without(guard), ..self }
     }
 
+    /// The enabled guards, including later ones.
+    pub(crate) const fn all_guards(self) -> highwater_sim::Rules<AnyGuard> {
+        self.guards.relisted()
+    }
+
+    /// Disables a guard, which may be a later one.
+    pub(crate) fn without_any(self, guard: AnyGuard) -> Self {
+        Self { guards: self.all_guards().without(guard).relisted(), ..self }
+    }
+
     /// Parses rules from their displayed name: a variant, then `-without-GUARD` for each disabled guard.
     ///
     /// # Errors
     /// Names the unknown variant or guard.
     pub fn from_name(name: &str) -> Result<Self, String> {
-        Ok(Self { guards: highwater_sim::Rules::from_name(name)?, ..Self::default() })
+        let guards = highwater_sim::Rules::<AnyGuard>::from_name(name)?.relisted();
+        Ok(Self { guards, ..Self::default() })
     }
 }
 
 impl fmt::Display for Rules {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.guards.joined("-without-"))
+        f.write_str(&self.all_guards().joined("-without-"))
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::{IsrModel, Partition, Settings};
+    use highwater_engine::model::{rules_off, without};
+    use highwater_engine::run::Scenario;
+    use highwater_engine::scenario::ScenarioFile;
+    use highwater_engine::sim::Untraced;
+    use std::path::Path;
+
+    const HARDENED: Rules = Rules::of(Variant::Hardened);
+
+    rules! { enum Short { Old, "old", true, "released"; } }
+    rules! {
+        enum Long {
+            Old, "old", true, "released";
+            Both, "both", true, "a later rule of both variants";
+            Strict, "strict", false, "a later rule of `hardened`";
+        }
+    }
+
+    #[test]
+    fn later_rules_follow_the_variant() {
+        for variant in Variant::ALL {
+            let short = highwater_sim::Rules::<Short>::of(variant).without(Short::Old);
+            assert_eq!(short.relisted(), highwater_sim::Rules::of(variant).without(Long::Old));
+        }
+    }
+
+    #[test]
+    fn a_shorter_list_keeps_disabled_later_rules() {
+        for variant in Variant::ALL {
+            for &rule in Long::ALL {
+                let long = highwater_sim::Rules::of(variant).without(rule);
+                let short = long.relisted::<Short>();
+                assert_eq!(short.has(Short::Old), rule != Long::Old);
+                assert_eq!(short.relisted(), long);
+            }
+        }
+    }
+
+    #[test]
+    fn a_later_guard_is_on_unless_disabled_or_unpublished() {
+        let enabled = |name| {
+            let settings =
+                Settings { rules: Rules::from_name(name).unwrap(), ..Settings::DEFAULTS };
+            let partition = Partition::new(settings, &mut Untraced);
+            (partition.has(Guard::LeaseOwner), partition.has(AnyGuard::TestOnly))
+        };
+        assert_eq!(enabled("hardened"), (true, true));
+        assert_eq!(enabled("hardened-without-lease-owner"), (false, true));
+        assert_eq!(enabled("hardened-without-test-only"), (true, false));
+        assert_eq!(enabled("published"), (true, false));
+    }
+
+    #[test]
+    fn a_scenario_file_keeps_a_disabled_later_guard() {
+        let mut model = IsrModel::of(Settings { rules: HARDENED, ..Settings::DEFAULTS });
+        model = without(&model, "test-only").unwrap();
+        model.settings.rules = model.settings.rules.without(Guard::EpochCheck);
+        let json = ScenarioFile::new(Scenario::new(model, Vec::new())).to_json();
+        let file = ScenarioFile::parse(&IsrModel::default(), Path::new("test"), json.as_bytes());
+        let model = file.unwrap().scenario.model;
+        assert_eq!(rules_off(&model), ["epoch-check", "test-only"]);
+        let name = "hardened-without-epoch-check-without-test-only";
+        assert_eq!(model.settings.rules.to_string(), name);
+    }
 
     #[test]
     fn rules_are_parsed_from_their_displayed_names() {
-        let all = Guard::ALL.iter().map(|&guard| Rules::of(Variant::Hardened).without(guard));
+        let all = AnyGuard::ALL.iter().map(|&guard| HARDENED.without_any(guard));
         let two =
             Rules::of(Variant::Published).without(Guard::EpochCheck).without(Guard::ReadCommitted);
         for rules in all.chain([two]).chain(Variant::ALL.map(Rules::of)) {
