@@ -9,6 +9,7 @@ use assert_cmd::Command;
 use assert_cmd::assert::Assert;
 use highwater::isr::IsrModel;
 use highwater::isr::fuzz_input::encode;
+use highwater::model::Model;
 use highwater::report::{NightlyResult, NightlyVerdict};
 use highwater::scenario::{Expectation, ScenarioFile};
 use highwater_base::test_size::sized;
@@ -128,12 +129,13 @@ fn a_clean_night_reports_its_stages() {
     let corpus = place.path("corpus/regressions");
     let files = std::fs::read_dir(corpus).unwrap().map(|entry| entry.unwrap().path());
     let scenarios = files.filter(|file| file.extension().is_some_and(|it| it == "json")).count();
+    let all_rules = format!("{0} of {0} rules", IsrModel::rules().len());
     for part in [
         "# Highwater nightly: clean",
         "Variant `hardened`, seed 1, shard 1/1.",
         &format!("replayed {scenarios} scenario"),
         "ran 5 inputs",
-        "24 of 24 rules caught",
+        &format!("{all_rules} caught"),
         "| search | ran | ",
         "| search power-loss | ran | ",
         "| fuzz isr_ops | ran | 1234 executions",
@@ -147,9 +149,7 @@ fn a_clean_night_reports_its_stages() {
     assert_eq!(result.verdict, NightlyVerdict::Clean);
     assert!(result.findings.is_empty() && result.not_covered().is_empty());
     let page = std::fs::read_to_string(place.path("out/index.html")).unwrap();
-    assert!(
-        page.contains("clean: hardened, seed 1, no findings") && page.contains("24 of 24 rules")
-    );
+    assert!(page.contains("clean: hardened, seed 1, no findings") && page.contains(&all_rules));
 }
 
 #[test]

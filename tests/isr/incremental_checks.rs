@@ -1,10 +1,11 @@
 //! Checking only changes finds the same as checking everything.
 
+use crate::support::isr::without_each_rule;
 use highwater::invariants::{
     Checker, Entry, Event, Findings, GENERAL, LeaderEpoch, NodeId, NodeSet, Observer, Offset,
     Table, View,
 };
-use highwater::isr::{Generator, Guard, Observed, Partition, Rules, Variant};
+use highwater::isr::{Generator, Observed, Partition, Rules, Variant};
 use highwater::run::Scenario;
 use highwater::search::Source;
 use highwater::sim::Untraced;
@@ -100,6 +101,6 @@ fn incremental_and_full_checking_agree_after_every_event_of_published() {
 #[test]
 fn incremental_and_full_checks_agree() {
     assert_eq!(violations_of(Rules::of(Variant::Hardened), 2_000), 0);
-    let without = |&guard| violations_of(Rules::of(Variant::Hardened).without(guard), 500);
-    assert!(Guard::ALL.iter().map(without).sum::<usize>() > 500);
+    let all = without_each_rule(Variant::Hardened).into_iter();
+    assert!(all.map(|(_, rules)| violations_of(rules, 500)).sum::<usize>() > 500);
 }

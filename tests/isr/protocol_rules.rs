@@ -1,7 +1,7 @@
 //! The invariants of the protocol's rules accept each variant, and notice a partition that behaves otherwise than it
 //! claims. `.ci/mutants protocol` changes the protocol's code instead.
 
-use crate::support::isr::{generator, search};
+use crate::support::isr::{generator, search, without_each_rule};
 use highwater::invariants::vocabulary::protocol::{Reply, Request, Step, Transfer};
 use highwater::invariants::{
     AckLevel, Checker, Event, Findings, ISR_PROTOCOL, KeyId, Observer, Watch,
@@ -18,9 +18,8 @@ const HARDENED: Rules = Rules::of(Variant::Hardened);
 #[test]
 fn a_rule_that_is_disabled_on_purpose_is_not_demanded() {
     for variant in Variant::ALL {
-        for &guard in Guard::ALL {
-            let generator =
-                Generator { rules: Rules::of(variant).without(guard), ..Generator::default() };
+        for (guard, rules) in without_each_rule(variant) {
+            let generator = Generator { rules, ..Generator::default() };
             let results = search(&generator, 1, 0..sized(300, 3000), ISR_PROTOCOL);
             assert!(results.groups.is_empty(), "{variant} without {guard}: {:?}", results.groups);
         }

@@ -1,6 +1,8 @@
 //! The commands with the models of Kafka's history: lists, refusals and messages.
 
 use crate::support::command::{Folder, Printed, highwater, run};
+use highwater::isr::IsrModel;
+use highwater::model::Model;
 use predicates::prelude::PredicateBooleanExt;
 use predicates::str::contains;
 
@@ -56,7 +58,7 @@ fn lists_have_only_the_models_own_rules() {
         ]
     );
     assert_eq!(listed("guards", "kip:320").len(), 6);
-    assert_eq!(listed("guards", "isr").len(), 24);
+    assert_eq!(listed("guards", "isr").len(), IsrModel::rules().len());
     assert_eq!(listed("invariants", "kip:async-isr"), ["valid-high-watermark"]);
     let of_kip = [
         "epoch-order",

@@ -4,7 +4,7 @@
 use crate::support::files::project;
 use crate::support::page;
 use crate::support::page::Ends::{self, Elsewhere, Slow, With};
-use highwater::isr::Guard;
+use highwater::isr::IsrModel;
 use highwater::kraft::{KraftModel, Preset};
 use highwater::model::{Model, Rule};
 use highwater::raft::RaftRule;
@@ -124,9 +124,10 @@ fn each_correction_of_a_published_protocol_is_described() {
         let (_, rest) = page.split_once(&format!("\n## {title}\n")).unwrap();
         rest.split("\n## ").next().unwrap()
     };
-    for guard in Guard::ALL.iter().filter(|guard| !guard.is_published()) {
-        row(section("ISR replication"), guard.name());
-        scenario(&format!("hardened-without-{guard}"));
+    let published = IsrModel::default();
+    for rule in IsrModel::rules().iter().filter(|rule| rule.is_on(&published).is_none()) {
+        row(section("ISR replication"), rule.name());
+        scenario(&format!("hardened-without-{}", rule.name()));
     }
     for rule in WalRule::ALL.iter().filter(|rule| !rule.is_published()) {
         row(section("Log shipping"), rule.name());
