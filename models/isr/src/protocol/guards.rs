@@ -9,8 +9,9 @@
 //!    positions. Commands, files and [`Rules::from_name`] need nothing else.
 //! 2. Enforce it with `self.has(AnyGuard::Name)` in the file that the line names. If an invariant of the protocol's
 //!    rules demands the same check, add the guard to its clause in `follows` of `steps.rs`.
-//! 3. Run `highwater ablate --rule NAME --out corpus/regressions`, which saves its counterexample. Add its row to
-//!    `MATRIX` in `tests/isr/ablation.rs`, and to `docs/reference/protocols.md` if it is not published.
+//! 3. Run `highwater ablate --rule NAME`, and move its finding to `corpus/regressions/hardened-without-NAME.json`. Add
+//!    the guard's row to `MATRIX` in `tests/isr/ablation.rs`, and to `docs/reference/protocols.md` if it is not
+//!    published.
 //!
 //! Scenarios and fuzz inputs list only the guards that are off, so a later guard is on in all older files of the
 //! variants that have it. They keep their results only if the guard names a check that the protocol already makes. So
