@@ -2,6 +2,9 @@
 
 use crate::support::command::{Folder, Printed, run};
 use crate::support::files::project;
+use highwater::model::{Checked, Model};
+use highwater::nodes::Nodes;
+use highwater::search::SequenceOptions;
 
 #[test]
 fn only_parameters_that_are_not_given_vary() {
@@ -47,4 +50,17 @@ fn a_generated_corpus_has_runs_as_long_as_those_of_a_search() {
     let longest = seeds.map(|it| it.unwrap().metadata().unwrap().len()).max().unwrap();
     // A step has four bytes.
     assert!(longest / 4 > 200, "{longest} bytes");
+}
+
+#[test]
+fn some_runs_end_with_a_write_whose_joiner_has_died() {
+    let model = highwater::isr_distributed::model();
+    let options = SequenceOptions { operations: 1..=1, ..SequenceOptions::default() };
+    let source = Nodes::usual_sequences().source(&model, &options);
+    let stress = model.own_parameters().into_iter().find(|it| it.name() == "stress").unwrap();
+    let has_case = |&sequence: &u64| {
+        let case = stress.get(&source.draw(0, sequence, Vec::new()).model).to_string();
+        case.contains(",heal,writes-") && case.contains(",write,no-clients")
+    };
+    assert!((0..1000).filter(has_case).count() >= 10);
 }

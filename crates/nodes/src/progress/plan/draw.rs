@@ -12,6 +12,9 @@ const FIRST_SCRIPT: u64 = 2;
 /// One in this number of the other runs waits for its open requests, which costs next to nothing.
 const EARLIER_REQUESTS_PERIOD: u64 = 7;
 
+/// One in this number of the rest ends with faults and a request, which no later request helps to an answer.
+const LAST_REQUEST_PERIOD: u64 = 13;
+
 /// The number of the first case with a long outage.
 const FIRST_LONG_OUTAGE: u64 = 13;
 
@@ -27,15 +30,16 @@ const LATENCY_PERIOD: u64 = 11;
 impl Stress {
     /// The stress of a sequence, given the model's. It takes nothing from `rng`, so the run's steps stay the same.
     pub fn of_sequence(self, setup: &Setup, rng: &Dice, index: u64) -> Self {
-        let drawn = |turn| {
-            let mut dice = Dice::new(rng.clone().below(u32::MAX).into(), index);
-            Self::Case(case(setup, turn, &mut dice))
-        };
+        let dice = || Dice::new(rng.clone().below(u32::MAX).into(), index);
+        let drawn = |turn| Self::Case(case(setup, turn, &mut dice()));
         if self != Self::None {
             return if self == Self::AnyCase { drawn(index) } else { self };
         }
         let effort = Effort::of(setup);
         match Self::reserved(effort, index) {
+            Self::None if setup.answers_every_request && index % LAST_REQUEST_PERIOD == 5 => {
+                Self::Case(last_request(setup, &mut dice()))
+            }
             stress if stress.lacks(setup).is_some() => Self::None,
             Self::AnyCase => drawn(index / effort.case_period(index)),
             stress => stress,
@@ -82,7 +86,7 @@ fn case(setup: &Setup, turn: u64, dice: &mut Dice) -> Case {
     } else {
         events(setup, dice)
     };
-    events.retain(|it| it.lacks_claim(setup).is_none() && it.lacks_fault(setup).is_none());
+    events.retain(|it| it.is_possible(setup));
     // A latency widens the bound beside a slow follower, so fewer such cases have one.
     if let Some(latency) = latency(setup, turn, dice)
         && (!is_slow || dice.chance(1, 2))
@@ -90,6 +94,21 @@ fn case(setup: &Setup, turn: u64, dice: &mut Dice) -> Case {
         events.insert(0, Event::Latency(latency));
     }
     Case::new(events, workload)
+}
+
+/// Draws faults, and a request after the last.
+fn last_request(setup: &Setup, dice: &mut Dice) -> Case {
+    use Event::{Change, Heal, Hit, Writes};
+    let mut events = if setup.log.is_some() && dice.chance(2, 3) {
+        // A follower returns, and fails again while it catches up.
+        let away = Hit(Target::Follower, dice.pick(&[NodeFault::Down, NodeFault::CutOff]));
+        let [missed, met] = [3..=12, 1..=8].map(|ticks| Writes(dice.within(&ticks) as u8));
+        vec![away, Change, missed, Heal, met, away]
+    } else {
+        events(setup, dice)
+    };
+    events.push(dice.pick(&[Event::Write, Event::Write, Event::Read]));
+    Case::new(events.into_iter().filter(|it| it.is_possible(setup)), Workload::NoClients)
 }
 
 fn latency(setup: &Setup, turn: u64, dice: &mut Dice) -> Option<Latency> {

@@ -72,6 +72,10 @@ impl Stress {
 }
 
 impl Event {
+    pub fn is_possible(self, setup: &Setup) -> bool {
+        self.lacks_claim(setup).is_none() && self.lacks_fault(setup).is_none()
+    }
+
     pub fn lacks_claim(self, setup: &Setup) -> Option<Need> {
         match self {
             Self::Read if !setup.has_reads => Some(Need::Reads),
