@@ -13,8 +13,8 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
-import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.NotEnoughReplicasException;
 import org.apache.kafka.server.metrics.KafkaYammerMetrics;
 import org.slf4j.LoggerFactory;
@@ -86,7 +86,7 @@ public final class Host {
     private JsonNode step(JsonNode line) {
         var step = new Step(line);
         long instance = line.get("instance").asLong();
-        StaticLoggerBinder.forgetErrors();
+        StaticLoggerBinder.ERRORS.clear();
         try {
             if (step.name.equals("start")) {
                 var settings = Settings.of(line);
@@ -99,13 +99,14 @@ public final class Host {
             }
             instances.get(instance).handle(step);
         } catch (Throwable thrown) {
-            return failure(thrown);
+            return failure(thrown, new StackTraceElement[0]);
         }
         // Kafka catches most exceptions, and logs them.
-        for (Throwable logged : StaticLoggerBinder.ERRORS) {
+        for (var error : StaticLoggerBinder.ERRORS) {
+            Throwable logged = error.thrown();
             // Kafka logs this whenever a reassignment adds a replica.
             boolean isNewReplica = logged.toString().endsWith("to exist, but it was missing. Creating...");
-            if (!isNewReplica && !(logged instanceof NotEnoughReplicasException)) return failure(logged);
+            if (!isNewReplica && !(logged instanceof NotEnoughReplicasException)) return failure(logged, error.caughtAt());
         }
         return step.answer;
     }
@@ -122,23 +123,27 @@ public final class Host {
             .put("error", "cannot run Kafka: " + cause + "; HIGHWATER_STDERR=1 shows the stack trace");
     }
 
-    /** A failure of our own classes is no finding about Kafka. */
-    private JsonNode failure(Throwable thrown) {
+    /** The innermost frame of Kafka or of our nodes. Our files only pass Kafka's calls on. */
+    private static Optional<StackTraceElement> innermost(StackTraceElement[] frames) {
+        return Arrays.stream(frames).filter(it -> it.getClassName().contains("kafka."))
+            .filter(it -> !it.getClassName().equals(WatchedChannel.class.getName())).findFirst();
+    }
+
+    /**
+     * Whatever Kafka has caught and logged is a finding, and so is whatever leaves a step. The one exception is a failure
+     * of our own classes. Those always have a stack trace, whereas many of Kafka and Scala have none.
+     */
+    private JsonNode failure(Throwable thrown, StackTraceElement[] caughtAt) {
         thrown.printStackTrace();
-        thrown = rootCause(thrown);
-        String failed = thrown.toString().replaceAll(Pattern.quote(scratch.toString()) + ".\\d+", "");
-        // Kafka gives these no stack trace. Ours have one.
-        if (thrown instanceof ApiException && thrown.getStackTrace().length == 0) {
-            return Step.JSON.createObjectNode().put("failed", failed);
+        Throwable cause = rootCause(thrown);
+        var origin = innermost(cause.getStackTrace());
+        if (cause instanceof LinkageError || cause instanceof VirtualMachineError
+            || origin.filter(it -> isOurs(it.getClassName())).isPresent()) {
+            return cannotRun(cause);
         }
-        var place = Arrays.stream(thrown.getStackTrace()).filter(it -> it.getClassName().contains("kafka."))
-            .findFirst();
-        if (thrown instanceof LinkageError || thrown instanceof VirtualMachineError
-            || place.filter(it -> !isOurs(it.getClassName())).isEmpty()) {
-            return cannotRun(thrown);
-        }
-        ObjectNode answer = Step.JSON.createObjectNode()
-            .put("at", place.get().getFileName() + ", line " + place.get().getLineNumber());
-        return answer.put("failed", failed);
+        ObjectNode answer = Step.JSON.createObjectNode();
+        origin.or(() -> innermost(caughtAt))
+            .ifPresent(it -> answer.put("at", it.getFileName() + ", line " + it.getLineNumber()));
+        return answer.put("failed", cause.toString().replaceAll(Pattern.quote(scratch.toString()) + ".\\d+", ""));
     }
 }

@@ -9,15 +9,10 @@ import org.slf4j.helpers.SubstituteLogger;
 
 /** Takes the place of Kafka's logging, and keeps only the errors. SLF4J finds it by its name. */
 public final class StaticLoggerBinder {
-    public static final Queue<Throwable> ERRORS = new ConcurrentLinkedQueue<>();
+    /** An exception that Kafka has caught, and the calls that have led to its logging. */
+    public record Logged(Throwable thrown, StackTraceElement[] caughtAt) {}
 
-    /** The exceptions whose stack trace is ours. Kafka may share one among all its uses. */
-    private static final Queue<Throwable> TRACED = new ConcurrentLinkedQueue<>();
-
-    public static void forgetErrors() {
-        ERRORS.clear();
-        while (!TRACED.isEmpty()) TRACED.remove().setStackTrace(new StackTraceElement[0]);
-    }
+    public static final Queue<Logged> ERRORS = new ConcurrentLinkedQueue<>();
 
     public static StaticLoggerBinder getSingleton() { return new StaticLoggerBinder(); }
 
@@ -32,20 +27,15 @@ public final class StaticLoggerBinder {
     public ILoggerFactory getLoggerFactory() {
         return name -> new SubstituteLogger(name, null, true) {
             @Override public boolean isErrorEnabled() { return true; }
-            @Override public void error(String text) { ERRORS.add(new Exception("Kafka logs the error: " + text)); }
+            @Override public void error(String text) { error(text, new Exception("Kafka logs the error: " + text)); }
             @Override public void error(String text, Throwable cause) { error(text, new Object[] {cause}); }
             @Override public void error(String text, Object one) { error(text, new Object[] {one}); }
             @Override public void error(String text, Object one, Object two) { error(text, new Object[] {one, two}); }
 
             @Override public void error(String text, Object... arguments) {
                 var line = MessageFormatter.arrayFormat(text, arguments);
-                // An ApiException has no stack trace, so it gets that of the code which logs it.
-                if (line.getThrowable() != null && line.getThrowable().getStackTrace().length == 0) {
-                    line.getThrowable().setStackTrace(framesAboveLogging());
-                    TRACED.add(line.getThrowable());
-                }
                 if (line.getThrowable() == null) error(line.getMessage());
-                else ERRORS.add(line.getThrowable());
+                else ERRORS.add(new Logged(line.getThrowable(), framesAboveLogging()));
             }
         };
     }
