@@ -8,7 +8,7 @@ use highwater::invariants::{InvariantId, Selection};
 use highwater::isr_distributed::{Broker, model};
 use highwater::model::{Checked, Model, without};
 use highwater::nodes::Nodes;
-use highwater::run::Scenario;
+use highwater::run::{Scenario, run};
 use highwater::search::SequenceOptions;
 use proptest::prelude::*;
 use proptest::sample::select;
@@ -19,6 +19,11 @@ type Cluster = Nodes<Broker>;
 const ALL_STRESSES: u64 = 256;
 /// These end with a plain recovery or a lone write, which take less time.
 const LIGHT_STRESSES: u64 = 2;
+
+/// The usual time to settle, which is eight sessions.
+const SETTLE_TICKS: u32 = 160;
+/// A follower's next fetch comes within three ticks, and a message takes one. The lag timeout is 12.
+const ANSWER_TICKS: u32 = 7;
 
 #[test]
 fn the_high_watermark_never_decreases() {
@@ -48,6 +53,31 @@ fn messages_of_a_stale_epoch_change_nothing() {
 #[test]
 fn an_unfenced_leader_would_change_its_former_followers() {
     fails_without("fence-old-leaders", InvariantId::StaleEpochRejection);
+}
+
+#[test]
+fn the_controller_would_obey_an_outdated_proposal() {
+    breaks_epochs_without("fence-old-proposals", "stale-controller-epoch-obeyed");
+}
+
+#[test]
+fn a_restarted_joiner_would_enter_the_isr() {
+    breaks_epochs_without("check-broker-epoch", "stale-broker-epoch-obeyed");
+}
+
+#[test]
+fn a_leader_would_count_fetches_of_earlier_processes() {
+    breaks_epochs_without("fence-old-processes", "stale-broker-epoch-obeyed");
+}
+
+#[test]
+fn a_power_loss_would_lower_the_controller_epoch() {
+    breaks_epochs_without("sync-decisions", "controller-epoch-decreased");
+}
+
+#[test]
+fn one_controller_epoch_would_name_two_isrs() {
+    breaks_epochs_without("number-isr-changes", "controller-epoch-names-two-assignments");
 }
 
 #[test]
@@ -81,20 +111,49 @@ fn a_deaf_follower_would_block_clients() {
     fails_without("drop-deaf-followers", InvariantId::Recovery);
 }
 
+/// A request that waits for a timer instead of a message passes the usual bound, which is four timeouts.
+#[test]
+fn a_healthy_cluster_answers_within_a_few_round_trips() {
+    let clients = select(&["lone-write", "lone-read", "steady", "busy"]);
+    let prompt = model().responsive_within(SETTLE_TICKS, ANSWER_TICKS);
+    // A sole broker gets no fetch that would make up for its own omission.
+    let healed =
+        (runs(clusters(prompt, 1), LIGHT_STRESSES), clients).prop_map(|(mut run, clients)| {
+            let stress = run.model.own_parameters().into_iter().find(|it| it.name() == "stress");
+            stress.unwrap().set_text(&mut run.model, &format!("recover,{clients}")).unwrap();
+            run
+        });
+    require_clean(&healed, Selection::only(InvariantId::Recovery), 1000);
+}
+
 /// A failure prints the shrunk run, and saves it in `findings/`.
 fn holds(invariant: InvariantId) {
     require_clean(&scenarios(model(), LIGHT_STRESSES), Selection::only(invariant), 1000);
 }
 
-fn fails_without(rule: &str, invariant: InvariantId) {
+fn fails_without(rule: &str, invariant: InvariantId) -> Scenario<Cluster> {
     let broken = scenarios(without(&model(), rule).unwrap(), ALL_STRESSES);
-    require_violation(&broken, invariant, rule, 100_000);
+    require_violation(&broken, invariant, rule, 100_000)
+}
+
+/// Each check of the controller epoch and of the broker epochs has its own kind of violation.
+fn breaks_epochs_without(rule: &str, kind: &str) {
+    let invariant = InvariantId::StaleEpochRejection;
+    let verdict = run(&fails_without(rule, invariant), Selection::only(invariant));
+    assert_eq!(verdict.failures[0].violation.evidence.kind(), kind);
+}
+
+fn scenarios(model: Cluster, stresses: u64) -> impl Strategy<Value = Scenario<Cluster>> {
+    runs(clusters(model, 2), stresses)
 }
 
 /// Runs as a search draws them, each with the stress of one of its first sequences.
-fn scenarios(model: Cluster, stresses: u64) -> impl Strategy<Value = Scenario<Cluster>> {
+fn runs(
+    clusters: impl Strategy<Value = Cluster>,
+    stresses: u64,
+) -> impl Strategy<Value = Scenario<Cluster>> {
     let profiles = select(&["chaos", "scenes", "stragglers"]);
-    let choices = (clusters(model), profiles, any::<u64>(), 0..stresses);
+    let choices = (clusters, profiles, any::<u64>(), 0..stresses);
     // Another seed is no simpler, so the report does the shrinking.
     choices.no_shrink().prop_map(|(model, profile, seed, sequence)| {
         let sequences = Cluster::usual_sequences();
@@ -104,9 +163,9 @@ fn scenarios(model: Cluster, stresses: u64) -> impl Strategy<Value = Scenario<Cl
     })
 }
 
-/// Two to five brokers with any minimum, with or without snapshots and clocks.
-fn clusters(model: Cluster) -> impl Strategy<Value = Cluster> {
-    let sizes = (2..=5_u32).prop_flat_map(|nodes| (Just(nodes), 1..=nodes));
+/// Up to five brokers with any minimum, with or without snapshots and clocks.
+fn clusters(model: Cluster, fewest: u32) -> impl Strategy<Value = Cluster> {
+    let sizes = (fewest..=5).prop_flat_map(|nodes| (Just(nodes), 1..=nodes));
     let choices = (sizes, select(&[0, 1, 2, 1000]), 0..=1_u32);
     choices.prop_map(move |((nodes, min_insync), retention, leases)| {
         let mut model = model.clone();

@@ -178,18 +178,21 @@ func (i *instance) reply(model *Model) []byte {
 		if i.io.id == Controller && slices.Contains(model.Claims, Electable) {
 			view.Electable = orEmpty(view.Electable)
 		}
-		var assignment *Assignment
-		if it, is := i.node.(Assigning); is && i.io.id == Controller && slices.Contains(model.Claims, Assigned) {
-			shown := it.Assignment()
-			shown.ISR, assignment = orEmpty(shown.ISR), &shown
+		var epochs *wireEpochs
+		if slices.Contains(model.Claims, Fenced) {
+			epochs = as[Fencing](i.node).KnownEpochs().wire()
 		}
+		assignment, method := i.assignment(model)
 		if flaw := view.flaw(); flaw != "" {
 			return encode(object{"error": fmt.Sprintf("(%T).View: %s", i.node, flaw)})
 		}
 		if flaw := assignment.flaw(); flaw != "" {
-			return encode(object{"error": fmt.Sprintf("(%T).Assignment: %s", i.node, flaw)})
+			return encode(object{"error": fmt.Sprintf("(%T).%s: %s", i.node, method, flaw)})
 		}
-		if encoded := view.encode(assignment); !bytes.Equal(encoded, i.lastView) {
+		if flaw := epochs.flaw(); flaw != "" {
+			return encode(object{"error": fmt.Sprintf("(%T).KnownEpochs: %s", i.node, flaw)})
+		}
+		if encoded := view.encode(assignment, epochs); !bytes.Equal(encoded, i.lastView) {
 			i.lastView, line = encoded, fmt.Appendf(line, `,"view":%s`, encoded)
 		}
 	}
@@ -197,4 +200,18 @@ func (i *instance) reply(model *Model) []byte {
 		return encode(object{"error": i.io.step.flaw})
 	}
 	return append(line, '}')
+}
+
+// assignment returns what the node shows under the model's claims, and the name of the method that has given it.
+func (i *instance) assignment(model *Model) (*Assignment, string) {
+	if it, is := i.node.(Assigning); is && i.io.id == Controller && slices.Contains(model.Claims, Assigned) {
+		shown := it.Assignment()
+		return &Assignment{shown.Epoch, shown.Leader, orEmpty(shown.ISR)}, "Assignment"
+	}
+	if it, is := i.node.(MetadataKeeper); is && i.io.id != Controller && slices.Contains(model.Claims, Fenced) {
+		if shown := it.Metadata(); shown != nil {
+			return &Assignment{shown.Epoch, shown.Leader, orEmpty(shown.ISR)}, "Metadata"
+		}
+	}
+	return nil, ""
 }

@@ -110,15 +110,19 @@ type Message struct {
 }
 
 // Send sends a message. A message to this node itself travels like any other.
-func (io *IO) Send(to ID, message Message) {
+func (io *IO) Send(to ID, message Message) { io.send(to, message, nil) }
+
+func (io *IO) send(to ID, message Message, epochs *wireEpochs) {
 	if to > ID(io.nodes) || to == Controller && io.host.model.Controller == nil {
 		panic(fmt.Sprintf("there is no node %d", to))
 	}
 	io.noteFlaw(outside(epochBounds, "Message.Epoch", message.Epoch))
+	io.noteFlaw(epochs.flaw())
 	io.emit("send", struct {
 		To ID `json:"to"`
 		Message
-	}{to, message})
+		Epochs *wireEpochs `json:"epochs,omitempty"`
+	}{to, message, epochs})
 }
 
 // Broadcast sends a message to all [IO.Peers].

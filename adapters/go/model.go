@@ -135,6 +135,7 @@ const (
 	AppliedValues           Claim = "applied-values"             // [Log.Applied] matches the committed entries
 	Electable               Claim = "electable"                  // [View.Electable] have all committed entries
 	Assigned                Claim = "assignment"                 // the controller is [Assigning]
+	Fenced                  Claim = "fencing"                    // also, all nodes are [Fencing]; it needs [Assigned]
 	RefusingBelowMinInsync  Claim = "refusing-below-min-insync"  // a leader with a small ISR refuses writes
 	CatchingUpWithoutWrites Claim = "catching-up-without-writes" // followers catch up in an idle cluster
 	WithoutReads            Claim = "without-reads"              // clients only write

@@ -191,3 +191,42 @@ func TestNumberOutOfBoundsInViewNamesItsField(t *testing.T) {
 		expect(t, (&probe{view: hw.View{Log: &log}}).model(), want, start)
 	}
 }
+
+// fenced is a probe with further epochs.
+type fenced struct {
+	probe
+	known hw.Epochs
+}
+
+func (f *fenced) KnownEpochs() hw.Epochs   { return f.known }
+func (f *fenced) Metadata() *hw.Assignment { return &hw.Assignment{Epoch: 3, Leader: 1} }
+
+func (f *fenced) model(claims ...hw.Claim) hw.Model {
+	role := hw.Role{Start: func(*hw.IO, hw.Data) hw.Node { return f }}
+	return hw.Model{Replica: role, Controller: &role, Claims: claims}
+}
+
+func TestOnlyTheClaimShowsFurtherEpochs(t *testing.T) {
+	f := &fenced{known: hw.Epochs{}.WithBroker(2, 5).WithController(0).WithBroker(1, 0)}
+	known := `"epochs":{"controller":0,"brokers":[[1,0],[2,5]]}`
+	model := f.model(hw.Assigned, hw.Fenced)
+	expect(t, model, `"assignment":{"epoch":3,"leader":1,"isr":[]},`+known, start)
+	expect(t, model, `"assignment":{"epoch":2,"isr":[]},`+known, `{"op":"start","id":0}`)
+	expect(t, f.model(hw.Assigned), `"view":{}`, start)
+
+	f.receive = func(io *hw.IO) { io.SendWithEpochs(2, hw.Message{Kind: "a"}, f.known) }
+	expect(t, model, `"kind":"a",`+known, start, receive)
+	expect(t, f.model(), "SendWithEpochs needs the claim Fenced", start, receive)
+}
+
+func TestWrongFurtherEpochsAreNamed(t *testing.T) {
+	f := &fenced{known: hw.Epochs{}.WithBroker(0, 1)}
+	expect(t, f.model(hw.Fenced), "fenced).KnownEpochs: a broker is 0", start)
+	f = &fenced{}
+	f.receive = func(io *hw.IO) { io.SendWithEpochs(2, hw.Message{}, hw.Epochs{}.WithController(1<<32)) }
+	expect(t, f.model(hw.Fenced), "the controller epoch is 4294967296", start, receive)
+
+	model := new(probe).model()
+	model.Claims = append(model.Claims, hw.Fenced)
+	expect(t, model, "must implement highwater.Fencing", start)
+}

@@ -88,12 +88,13 @@ func (l *Log) wire() *wireLog {
 	return w
 }
 
-func (v View) encode(assignment *Assignment) []byte {
+func (v View) encode(assignment *Assignment, epochs *wireEpochs) []byte {
 	return encode(struct {
 		View
 		Log        *wireLog    `json:"log,omitempty"`
 		Assignment *Assignment `json:"assignment,omitempty"`
-	}{v, v.Log.wire(), assignment})
+		Epochs     *wireEpochs `json:"epochs,omitempty"`
+	}{v, v.Log.wire(), assignment, epochs})
 }
 
 func (v Value) orNull() any {

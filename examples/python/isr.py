@@ -2,7 +2,7 @@
 
 from dataclasses import dataclass, field
 
-from highwater import CONTROLLER, Assigning, Assignment, Log, Node, Option, serve
+from highwater import CONTROLLER, Assigning, Assignment, Epochs, Fencing, Log, Node, Option, serve
 
 RULES = {
     "keep_hw": "A follower keeps its HW when a new leader reports a lower one.",
@@ -16,9 +16,17 @@ RULES = {
 }
 
 
-class Member(Node):
+class Member(Node, Fencing):
+    """Each decision of the controller begins a leader epoch, which is its controller epoch too."""
+
     def epoch_of(self, kind, fields):
         return fields["epoch"]
+
+    def epochs_of(self, sender, kind, fields):
+        return Epochs(controller=fields["epoch"])
+
+    def known_epochs(self):
+        return Epochs(controller=self.epoch)
 
 
 class Controller(Member, Assigning):
@@ -198,6 +206,9 @@ class Broker(Member):
             read, _ = lead.reads.pop(0)
             self.answer_value(read, visible[-1][1] if visible else None)
 
+    def metadata(self):
+        return self.lead and Assignment(self.epoch, self.id, self.lead.isr)
+
     def view(self):
         log = Log(self.epoch, self.log, self.hw)
         if self.lead:
@@ -213,4 +224,5 @@ if __name__ == "__main__":
         rules=RULES,
         options={"min_insync": Option("The smallest ISR that commits writes.", 2, min=1, max=8)},
         claims=["refusing-below-min-insync", "failing-over"],
+        excepted={"broker-epochs": "a broker syncs its log, so a restart loses nothing"},
     )

@@ -96,6 +96,9 @@ fn options_that_contradict_a_folder_are_refused() {
     run(&highwater, folder, again).code(1).stdout(contains("VIOLATED committed-on-min-insync"));
 }
 
+const FURTHER_EPOCHS: &str =
+    r#"not checked: saved without these checks; a scenario gets them by "further_epochs": true"#;
+
 /// Each folder of `corpus/explorations` has an unfinished exploration by the released or an early version.
 #[test]
 fn folders_of_early_builds_open() {
@@ -134,7 +137,13 @@ fn folders_of_early_builds_open() {
                 assert_eq!(resumed, json(&whole), "{command}{workers}");
                 continue;
             };
-            let released: serde_json::Map<_, _> = serde_json::from_slice(&released).unwrap();
+            let mut released: serde_json::Map<_, _> = serde_json::from_slice(&released).unwrap();
+            // It goes on with the checks of its release, and names those that the model has gained.
+            if command.contains("isr:distributed")
+                && let Some(open) = released.get_mut("not_applicable")
+            {
+                open["further epochs"] = FURTHER_EPOCHS.into();
+            }
             for (field, value) in &released {
                 assert_eq!(&resumed[field], value, "{command}: {field}");
             }

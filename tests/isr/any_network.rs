@@ -12,7 +12,8 @@ fn the_first_rung_is_proved() {
     let lines = [
         "No invariant is violated with 3 brokers, 1 write and 1 decision, however messages are delayed, lost, \
          duplicated or reordered (unlike the defaults: leases 0).\n",
-        "reached with 3 brokers: a message from an earlier epoch arrives; two nodes lead at once",
+        "reached with 3 brokers: a message with a stale controller epoch arrives; a message from an earlier epoch \
+         arrives; two nodes lead at once",
         "a restarted node leads; a restarted node joins the ISR; a node truncates its log after two elections\nLEFT OUT",
         "LEFT OUT: progress (recovery, load, failover), clocks, any read, any process crash,",
         "NOT TESTED: linearizable-read-below-hw",

@@ -86,14 +86,32 @@ fn a_search_without_snapshots_says_so() {
 #[test]
 fn a_follower_that_dies_while_catching_up_blocks_no_write() {
     for ticks in 1..20 {
-        let case = format!("follower-down,writes-30,heal,writes-{ticks},follower-down,lone-write");
-        run(
-            &format!(
-                "search --model isr:distributed --nodes 2 --min-insync 1 --sequences 4 --stress {case}"
-            ),
-            0,
-        );
+        // Without a later write, only the leader's timer can end the wait.
+        for end in ["lone-write", "write,no-clients"] {
+            let case = format!("follower-down,writes-30,heal,writes-{ticks},follower-down,{end}");
+            run(
+                &format!(
+                    "search --model isr:distributed --nodes 2 --min-insync 1 --sequences 4 --stress {case}"
+                ),
+                0,
+            );
+        }
     }
+}
+
+#[test]
+fn a_saved_run_keeps_its_checks_of_epochs() {
+    let (folder, file) = (Folder::new(), regression("isr-distributed-without-sync-decisions.json"));
+    let mut json: serde_json::Value = std::fs::read_to_string(file).unwrap().parse().unwrap();
+    let replay = |json: &serde_json::Value, code| {
+        folder.write("run.json", json.to_string());
+        folder.run("replay run.json", code).text()
+    };
+    assert!(replay(&json, 0).contains("at operation 7\n  node-1 knew of a later epoch"));
+    json["parameters"]["further_epochs"] = true.into();
+    assert!(replay(&json, 1).contains("at operation 3\n  controller had controller epoch 2"));
+    json["parameters"] = serde_json::json!({});
+    assert!(replay(&json, 1).contains("at operation 3"), "a handwritten file gets the defaults");
 }
 
 #[test]

@@ -54,3 +54,11 @@ fn a_long_finding_gives_way_to_a_short_one() {
     let lengths: Vec<usize> = lengths.collect();
     assert!(lengths.iter().all(|&it| it <= 16), "{lengths:?}");
 }
+
+#[test]
+fn a_violation_at_the_controller_marks_its_lane() {
+    let file = regression("isr-distributed-without-number-isr-changes.json");
+    let json = run(&format!("replay {} --json", file.display()), 0).json();
+    assert_eq!(json["actors"][3], "controller");
+    assert_eq!(json["violations"][0]["actors"], serde_json::json!([0, 1, 2, 3]));
+}

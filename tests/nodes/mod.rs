@@ -4,6 +4,7 @@ mod checks;
 mod clocks;
 mod contract;
 mod disks;
+mod fencing;
 mod levels;
 mod progress;
 mod recovery;

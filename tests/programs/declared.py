@@ -1,6 +1,6 @@
 """A lock that opens after eight actions in the right order. It declares all that it can.
 
-Usage: declared.py [blind|rereads|untested|forgetful|asserting|draws=JSON]
+Usage: declared.py [blind|rereads|untested|forgetful|asserting|draws=JSON|hello=JSON|start=JSON]
 """
 
 import json
@@ -32,6 +32,8 @@ if "asserting" in sys.argv:
 for draws in (it.removeprefix("draws=") for it in sys.argv if it.startswith("draws=")):
     length = {"name": "pins", "help": "The length of the code", "default": 8, "max": 8}
     HELLO |= {"options": [length], "draws": json.loads(draws)}
+GIVEN = dict(it.split("=", 1) for it in sys.argv if "=" in it)
+HELLO |= json.loads(GIVEN.get("hello", "{}"))
 nodes: dict[int, dict[str, Any]] = {}
 
 
@@ -39,7 +41,7 @@ def answer(step: dict[str, Any]) -> dict[str, Any]:
     node = nodes.setdefault(step["instance"], {"typed": ""})
     node |= step.get("config", {})
     if step["op"] == "start":
-        return {"view": {}}
+        return json.loads(GIVEN.get("start", '{"view": {}}'))
     node["typed"] += "x" if node["jam"] and len(node["typed"]) == 2 else step["name"]
     is_open = node["typed"] == CODE[: node.get("pins")]
     check = {"invariant": "closed", "violated": "it opens" if is_open else None}

@@ -108,3 +108,24 @@ fn a_finding_of_an_assertion_is_met_by_a_declared_invariant_at_the_same_step() {
         assert_eq!(shrunk.contains("VIOLATED closed"), code == 0, "{shrunk}");
     }
 }
+
+#[test]
+fn further_epochs_go_with_their_claim() {
+    let fencing = json!({"controller": {}, "claims": ["assignment", "fencing"]});
+    let assignment = json!({"epoch": 1, "isr": []});
+    let showing = |epochs| json!({"view": {"assignment": assignment, "epochs": epochs}});
+    let sending = json!({"view": {}, "effects": [{"send": {"to": 1, "kind": "a", "epochs": {}}}]});
+    for (hello, start, reason) in [
+        (&json!({"claims": ["fencing"]}), json!({}), "needs a controller with the claim"),
+        (&json!({"controller_epoch": "version"}), json!({}), "controller_epoch: it needs"),
+        (&json!({}), json!({"view": {"epochs": {}}}), "view.epochs: give it if"),
+        (&json!({}), sending, "send.epochs: it needs the claim"),
+        (&fencing, showing(json!(null)), "view.epochs: give it if"),
+        (&fencing, showing(json!({"brokers": [[0, 1]]})), "replicas count from 1"),
+        (&fencing, showing(json!({"brokers": [[1, 1], [1, 2]]})), "at most one epoch"),
+    ] {
+        let program = program(&format!("'hello={hello}' 'start={start}'"));
+        let ended = Folder::new().command("search --sequences 1 --program").arg(program).assert();
+        ended.code(2).stderr(contains(reason));
+    }
+}

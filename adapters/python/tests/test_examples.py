@@ -46,7 +46,8 @@ def test_a_controller_that_obeys_a_deposed_leader_is_found(highwater, examples, 
     search = "search --sequences 300 --invariant stale-epoch-rejection --shrink-for 1s"
     (tmp_path / "shown.py").write_text(obedient)
     assert "change the ISR" in highwater(1, search, "shown.py")
-    (tmp_path / "hidden.py").write_text(obedient.replace("(Member, Assigning)", "(Member)"))
+    hidden = obedient.replace("(Member, Assigning)", "(Member)")
+    (tmp_path / "hidden.py").write_text(hidden.replace("(Node, Fencing)", "(Node)"))
     unchecked = "NOT CHECKED: stale-epoch-rejection at the controller"
     assert unchecked in highwater(0, search, "hidden.py")
 

@@ -55,6 +55,7 @@ def test_unsupported_habits_are_refused_at_their_line(search, body, words):
 
 def test_the_receiver_may_give_a_messages_epoch(highwater, examples, tmp_path):
     source = (examples / "isr.py").read_text().replace("Controller(Member", "Controller(Node")
+    source = source.replace("(Node, Fencing)", "(Node)")
     (tmp_path / "replica.py").write_text(
         source.replace("epoch <= self.epoch", "epoch == self.epoch")
     )

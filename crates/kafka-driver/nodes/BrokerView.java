@@ -7,6 +7,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import kafka.cluster.Partition;
 
+import org.apache.kafka.metadata.Replicas;
+
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,6 +30,7 @@ final class BrokerView {
         ObjectNode view = Step.JSON.createObjectNode();
         String before = state;
         state = (broker.leads() ? showLeader(view) : showFollower(view)) + broker.link.pending();
+        showEpochs(view);
         int error = broker.step.body.path("error").asInt();
         if (!state.equals(before) || error != 0) {
             broker.step.feature(
@@ -37,6 +40,28 @@ final class BrokerView {
             shown = view;
             broker.step.answer.set("view", view);
         }
+    }
+
+    private void showEpochs(ObjectNode view) {
+        var epochs = new Epochs();
+        for (var it : broker.image.cluster().brokers().values()) {
+            // A leader compares a fetch only with the epoch of a broker that is not fenced.
+            if (!it.fenced()) {
+                epochs.broker(it.id(), it.epoch());
+            }
+        }
+        Partition partition = broker.partition();
+        if (partition != null) {
+            epochs.partition(partition.getPartitionEpoch());
+            var told = broker.assignment();
+            if (partition.isLeader()) {
+                var isr = new TreeSet<Integer>(each(partition.partitionState().isr()));
+                Epochs.name(view, partition.getLeaderEpoch(), broker.id(), isr);
+            } else if (told.partitionEpoch == partition.getPartitionEpoch()) {
+                Epochs.name(view, told.leaderEpoch, told.leader, Replicas.toList(told.isr));
+            }
+        }
+        epochs.addTo(view);
     }
 
     private ObjectNode showLog(ObjectNode view) throws IOException {

@@ -59,6 +59,7 @@ final class ControllerLink {
                 .put("epoch", epoch).put("offset", offset).put("ready", isCaughtUp()).put("serves", serves)
                     .put("leaves", leaves);
             if (leadsOthers) body.put("leadsOthers", true);
+            broker.step.sentWith(new Epochs().broker(broker.id(), epoch));
         }
     }
 
@@ -95,6 +96,7 @@ final class ControllerLink {
         var epochs = it.newIsrWithEpochs().stream().map(member -> member.brokerEpoch()).toList();
         broker.step.showAs(summary + ", broker epochs " + epochs + remark);
         broker.step.sentIn(it.leaderEpoch());
+        broker.step.sentWith(Epochs.of((AlterPartitionRequestData) alter.data()));
         lacksEpoch = epochs.contains(-1L);
     }
 }

@@ -12,6 +12,8 @@ import org.apache.kafka.common.errors.StaleBrokerEpochException;
 import org.apache.kafka.common.message.AlterPartitionRequestData;
 import org.apache.kafka.common.message.AlterPartitionResponseData;
 import org.apache.kafka.common.message.BrokerHeartbeatRequestData;
+import org.apache.kafka.common.metadata.BrokerRegistrationChangeRecord;
+import org.apache.kafka.common.metadata.RegisterBrokerRecord;
 import org.apache.kafka.common.protocol.Errors;
 
 /** The controller as a node: it takes requests, and sends each broker the metadata records that it lacks. */
@@ -167,6 +169,7 @@ final class ControllerNode implements Host.Node {
             String accepted = "ISR " + it.isr() + ", partition epoch " + it.partitionEpoch();
             step.respond(step, it.errorCode() == 0 ? accepted : Errors.forCode(it.errorCode()).name(), data)
                 .put("error", it.errorCode()).put("configured", configured);
+            if (it.errorCode() == 0) step.sentWith(new Epochs().partition(it.partitionEpoch()));
             step.reach(Situation.REFUSED_ISR, it.errorCode() != 0);
             var proposed = request.topics().get(0).partitions().get(0).newIsrWithEpochs();
             step.reach(Situation.STOPPING_PROPOSED, it.errorCode() == Errors.INELIGIBLE_REPLICA.code()
@@ -187,7 +190,13 @@ final class ControllerNode implements Host.Node {
         step.showAs((it.hasLeader() ? "leader " + it.leader : "no leader") + ", ISR " + Arrays.toString(it.isr)
             + ", partition epoch " + it.partitionEpoch
             + (configured > confirmed[id] ? ", minimum " + operator.minimum() : ""));
-        for (var record : log.records.subList(confirmed[id], log.records.size())) {
+        var batch = log.records.subList(confirmed[id], log.records.size());
+        // News of a broker counts in any partition epoch.
+        if (batch.stream().noneMatch(one -> one.message() instanceof RegisterBrokerRecord
+                || one.message() instanceof BrokerRegistrationChangeRecord)) {
+            step.sentWith(new Epochs().partition(it.partitionEpoch));
+        }
+        for (var record : batch) {
             Step.write(record.message(), record.version(), records.addObject().put("type", record.message().apiKey()));
         }
     }

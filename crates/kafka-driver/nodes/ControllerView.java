@@ -61,9 +61,10 @@ final class ControllerView {
                         .toList();
         var view = step.answer.putObject("view").put("summary", summary);
         electable.forEach(view.putArray("electable")::add);
-        var assignment = view.putObject("assignment").put("epoch", it.leaderEpoch);
-        assignment.put("leader", it.hasLeader() ? Integer.valueOf(it.leader) : null);
-        Arrays.stream(it.isr).forEach(assignment.putArray("isr")::add);
+        Epochs.name(view, it.leaderEpoch, it.leader, Replicas.toList(it.isr));
+        var epochs = new Epochs().partition(it.partitionEpoch);
+        ids.forEach(id -> epochs.broker(id, log.cluster.registration(id).epoch()));
+        epochs.addTo(view);
         return text;
     }
 

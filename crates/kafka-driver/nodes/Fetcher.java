@@ -112,6 +112,7 @@ final class Fetcher implements BlockingSend {
                 + data.replicaState().replicaEpoch() + (hasTimedOut ? ", after a timeout" : ""));
             hasTimedOut = false;
             broker.step.sentIn(it.currentLeaderEpoch());
+            broker.step.sentWith(new Epochs().broker(broker.id(), data.replicaState().replicaEpoch()));
         } else if (request.data() instanceof ListOffsetsRequestData data) {
             boolean isLatest = data.topics().get(0).partitions().get(0)
                 .timestamp() == ListOffsetsRequest.LATEST_TIMESTAMP;

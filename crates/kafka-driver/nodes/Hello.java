@@ -11,9 +11,9 @@ final class Hello {
             """
             {"protocol": "highwater-node/1", "name": "apache-kafka", "nodes": 3, "steps": [40, 200], "seeds": 10,
              "faults": "drop,reorder,cut,pause,crash,power_loss", "files": ["checkpoints", "segments"],
-             "untested_faults": ["io_error"],
+             "untested_faults": ["io_error"], "controller_epoch": "partition epoch",
              "rereads_config": true, "counts_from_zero": true, "few_cases": true, "latency": 3,
-             "claims": ["log", "electable", "assignment", "refusing-below-min-insync",
+             "claims": ["log", "electable", "assignment", "fencing", "refusing-below-min-insync",
                         "leader-writes", "local-reads", "committed-reads", "responsive",
                         "surviving-slow-followers", "serving-under-load", "failing-over"],
              "draws": [{}, {}, {}, {}, {"nodes": 4, "spares": 1}, {"nodes": 4, "spares": 1},

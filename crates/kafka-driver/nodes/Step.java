@@ -80,6 +80,9 @@ final class Step {
     /** States the leader epoch of the message that was just sent. */
     void sentIn(int epoch) { ((ObjectNode) effects.get(effects.size() - 1).get("send")).put("epoch", epoch); }
 
+    /** States the further epochs of the message that was just sent. */
+    void sentWith(Epochs epochs) { epochs.addTo((ObjectNode) effects.get(effects.size() - 1).get("send")); }
+
     ClientResponse asResponse(AbstractResponse response) {
         return new ClientResponse(new RequestHeader(response.apiKey(), version(), "", 0), null, "", 0, 0, false, null,
             null, response);

@@ -20,6 +20,7 @@ const COMMON: compiled::Sources<'_> = &sources!(
     "ControllerView",
     "Disk",
     "Entries",
+    "Epochs",
     "Fetcher",
     "Hello",
     "Host",
@@ -79,6 +80,8 @@ fn command(kafka: &Path, folder: &Path) -> Result<Command, Error> {
     let mut command = Command::new(&jdk.java);
     command
         .args(compiled::OPTIONS)
+        // `Host` tells our own failures by their stack traces.
+        .arg("-XX:-OmitStackTraceInFastThrow")
         .args(["-Xmx600m", "-Xmn100m", "-cp"])
         .arg(java::class_path(path));
     // Kafka's control managers are private to their package.

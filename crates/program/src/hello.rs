@@ -53,6 +53,7 @@ pub(crate) struct Hello {
     pub recovery_budget: Option<[u32; 2]>,
     pub responsive_within: Option<[u32; 2]>,
     pub epoch: Option<Text>,
+    pub controller_epoch: Option<Text>,
     #[serde(default)]
     pub calls: Calls,
     /// Whether an instance takes a changed `config` with any step.
@@ -158,6 +159,7 @@ pub(crate) enum Claim {
     AppliedValues,
     Electable,
     Assignment,
+    Fencing,
     RefusingBelowMinInsync,
     CatchingUpWithoutWrites,
     WithoutReads,

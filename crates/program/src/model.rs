@@ -62,6 +62,7 @@ pub(crate) fn of(hello: &Hello) -> Result<Nodes<Remote>, String> {
     hosted.draws.clone_from(&hello.draws);
     hosted.lengths = hello.steps.map(|[min, max]| min..=max);
     hosted.epoch = hello.epoch.map(|it| it.0);
+    hosted.controller_epoch = hello.controller_epoch.map(|it| it.0);
     hosted.wording = wording(&hello.calls).leak();
     hosted.keeps_rules = !hello.reports_state && !hello.rereads_config;
     hosted.features = Some(Remote::features);
@@ -143,6 +144,14 @@ fn check(hello: &Hello) -> Result<(), String> {
             "claims: `assignment` needs a controller",
         ),
         (
+            claims(Claim::Assignment) || !claims(Claim::Fencing),
+            "claims: `fencing` needs a controller with the claim `assignment`",
+        ),
+        (
+            claims(Claim::Fencing) || hello.controller_epoch.is_none(),
+            "controller_epoch: it needs the claim `fencing`",
+        ),
+        (
             claims(Claim::LeaderReads)
                 || claims(Claim::LocalReads)
                 || !claims(Claim::CommittedReads),
@@ -209,6 +218,7 @@ fn claiming(model: Nodes<Remote>, claim: Claim) -> Nodes<Remote> {
         Claim::AppliedValues => model.with_state_machine(<[Value]>::to_vec),
         Claim::Electable => model.with_electable::<Remote>(),
         Claim::Assignment => model.with_assignment::<Remote>(),
+        Claim::Fencing => model.with_fencing::<Remote>(),
         Claim::RefusingBelowMinInsync => model.refusing_below_min_insync(),
         Claim::CatchingUpWithoutWrites => model.catching_up_without_writes(),
         Claim::WithoutReads => model.without_reads(),
@@ -270,6 +280,7 @@ fn wording(calls: &Calls) -> Vec<(&'static str, &'static str)> {
         (Call::VARYING, "the option's `values`"),
         (Call::LOSSES_IN_TURN, r#""losses-in-turn""#),
         (Call::CLOCK_RESET, r#""clock-resets""#),
+        (Call::WITH_FENCING, "`Fencing`, or the claim `fencing`"),
         (Call::LEADING, "`leads` in its log"),
         (Call::WITH_STATE_MACHINE, r#"`applied` needs the claim "applied-values""#),
         (Call::NO_LOG, or(calls.no_log, r#""log": null"#)),

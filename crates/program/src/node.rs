@@ -11,7 +11,8 @@ use highwater_base::stop;
 use highwater_engine::collections::Set;
 use highwater_engine::symmetry::digest;
 use highwater_nodes::{
-    Answer, Assigning, Assignment, Electing, Hosted, Id, Io, Level, LogNode, LogView, Node, Request,
+    Answer, Assigning, Assignment, Electing, Epochs, Fencing, Hosted, Id, Io, Level, LogNode,
+    LogView, Node, Request,
 };
 use std::fmt;
 use std::hash::{Hash, Hasher};
@@ -247,7 +248,11 @@ fn flaw(reply: &Reply, id: Id, is_start: bool) -> Option<String> {
     let controller = hello.controller.as_ref().filter(|_| id == Id::CONTROLLER);
     let files = hello.files.filter(|_| controller.is_none());
     let is_file = |file: &Name| files.is_some_and(|files| files.contains(file));
+    let has_fencing = hello.claims().contains(&Claim::Fencing);
     let of_effect = |effect: &Effect| match effect {
+        Effect::Send(Sent(_, message)) if message.epochs.is_some() && !has_fencing => {
+            Some("send.epochs: it needs the claim `fencing`")
+        }
         Effect::Choose(_) if !controller.unwrap_or(&hello.replica).chooses => {
             Some("choose: the node must declare `chooses`")
         }
@@ -285,6 +290,9 @@ fn flaw(reply: &Reply, id: Id, is_start: bool) -> Option<String> {
                 && view.assignment.is_some() != hello.claims().contains(&Claim::Assignment) =>
         {
             Some("view.assignment: give it if, and only if, hello has the claim `assignment`")
+        }
+        Some(view) if view.epochs.is_some() != has_fencing => {
+            Some("view.epochs: give it if, and only if, hello has the claim `fencing`")
         }
         _ => reply.effects.iter().find_map(of_effect),
     };
@@ -401,8 +409,21 @@ impl LogNode for Remote {
 
 impl Assigning for Remote {
     fn assignment(&self) -> Assignment {
-        let shown = self.view.assignment.unwrap_or_default();
-        Assignment::new(shown.epoch, shown.leader.map(|it| it.0), shown.isr.0)
+        self.view.assignment.unwrap_or_default().into()
+    }
+}
+
+impl Fencing for Remote {
+    fn known_epochs(&self) -> Epochs {
+        self.view.epochs.as_ref().map(Epochs::from).unwrap_or_default()
+    }
+
+    fn epochs_of(_: Id, message: &Arc<Message>) -> Epochs {
+        message.epochs.as_deref().map(Epochs::from).unwrap_or_default()
+    }
+
+    fn metadata(&self) -> Option<Assignment> {
+        self.view.assignment.map(Assignment::from)
     }
 }
 

@@ -2,7 +2,7 @@
 
 use crate::json::{Name, NodeNumber, Opaque, ValueNumber};
 use highwater_engine::collections::Set;
-use highwater_nodes::{Id, LogView, Read, Value};
+use highwater_nodes::{Assignment, Epochs, Id, LogView, Read, Value};
 use serde::{Deserialize, Deserializer};
 use std::fmt;
 use std::hash::{Hash, Hasher};
@@ -120,13 +120,14 @@ struct SendFields {
     kind: Name,
     body: Option<Opaque>,
     epoch: Option<u32>,
+    epochs: Option<Box<FurtherEpochs>>,
     text: Option<Box<str>>,
     summary: Option<Box<str>>,
 }
 
 impl From<SendFields> for Sent {
-    fn from(SendFields { to, kind, body, epoch, text, summary }: SendFields) -> Self {
-        Self(to.0, Arc::new(Message { body, kind, epoch, text, summary }))
+    fn from(SendFields { to, kind, body, epoch, epochs, text, summary }: SendFields) -> Self {
+        Self(to.0, Arc::new(Message { body, kind, epoch, epochs, text, summary }))
     }
 }
 
@@ -135,6 +136,7 @@ pub(crate) struct Message {
     pub body: Option<Opaque>,
     pub kind: Name,
     pub epoch: Option<u32>,
+    pub epochs: Option<Box<FurtherEpochs>>,
     /// Replaces the body in scenario files, as `summary` does in pictures.
     pub text: Option<Box<str>>,
     pub summary: Option<Box<str>>,
@@ -145,6 +147,10 @@ impl Hash for Message {
     fn hash<H: Hasher>(&self, hasher: &mut H) {
         hasher.write_isize(xxh3_64(self.kind.0.as_bytes()) as isize);
         (self.kind, &self.body, self.epoch, &self.text, &self.summary).hash(hasher);
+        // Other messages keep the hashes that checkpoints have stored.
+        if let Some(epochs) = &self.epochs {
+            epochs.hash(hasher);
+        }
     }
 }
 
@@ -168,6 +174,41 @@ pub(crate) struct View {
     pub recovering: bool,
     pub electable: Option<Replicas>,
     pub assignment: Option<Assigned>,
+    pub epochs: Option<FurtherEpochs>,
+}
+
+#[derive(Clone, PartialEq, Eq, Hash, Deserialize)]
+#[serde(try_from = "EpochFields")]
+pub(crate) struct FurtherEpochs {
+    controller: Option<u32>,
+    brokers: Vec<(Id, u32)>,
+}
+
+impl From<&FurtherEpochs> for Epochs {
+    fn from(FurtherEpochs { controller, brokers }: &FurtherEpochs) -> Self {
+        let epochs = controller.iter().copied().fold(Self::new(), Self::with_controller);
+        epochs.with_brokers(brokers.iter().copied())
+    }
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct EpochFields {
+    controller: Option<u32>,
+    #[serde(default)]
+    brokers: Vec<(NodeNumber, u32)>,
+}
+
+impl TryFrom<EpochFields> for FurtherEpochs {
+    type Error = &'static str;
+
+    fn try_from(EpochFields { controller, brokers }: EpochFields) -> Result<Self, Self::Error> {
+        let Replicas(named) = brokers.iter().map(|it| it.0).collect::<Vec<_>>().try_into()?;
+        if named.len() < brokers.len() {
+            return Err("give each broker at most one epoch");
+        }
+        Ok(Self { controller, brokers: brokers.iter().map(|it| (it.0.0, it.1)).collect() })
+    }
 }
 
 #[derive(Clone, Copy, Default, Deserialize)]
@@ -177,6 +218,12 @@ pub(crate) struct Assigned {
     #[serde(default)]
     pub leader: Option<NodeNumber>,
     pub isr: Replicas,
+}
+
+impl From<Assigned> for Assignment {
+    fn from(Assigned { epoch, leader, isr }: Assigned) -> Self {
+        Self::new(epoch, leader.map(|it| it.0), isr.0)
+    }
 }
 
 #[derive(Clone, Copy, Default, Deserialize)]

@@ -312,6 +312,8 @@ impl Recorder {
             && verdict.operations > 0
             && steps.iter().all(|step| step.refused || step.number <= Some(0));
         let first = failures.first().copied();
+        // A controller's id lies beyond those of the replicas, but it is the actor after the last of them.
+        let last_actor = panel.actors.len().checked_sub(1).filter(|_| model.has_nodes());
         let mut picture = Picture {
             format: PICTURE_FORMAT.into(),
             program: typed().into(),
@@ -339,6 +341,7 @@ impl Recorder {
                         model.explain(&failure.violation.evidence),
                         failure,
                         verdict.operations,
+                        last_actor,
                     )
                 })
                 .collect(),
@@ -381,12 +384,13 @@ fn violation_picture(
     explanation: String,
     failure: &Failure,
     operations: usize,
+    last_actor: Option<usize>,
 ) -> ViolationPicture {
     let evidence = &failure.violation.evidence;
     let (mut actors, mut offset) = (Vec::new(), None);
     for (_, fact) in evidence.facts() {
         match *fact {
-            Fact::Node(node) => actors.push(node.index()),
+            Fact::Node(node) => actors.push(node.index().min(last_actor.unwrap_or(usize::MAX))),
             Fact::Nodes(nodes) => actors.extend(nodes.iter().map(NodeId::index)),
             Fact::Offset(at) => offset = offset.or(Some(at.0.into())),
             _ => {}

@@ -60,6 +60,12 @@ pub trait Names {
         "ALL_ISR write"
     }
 
+    /// The noun for the number of a controller's decision. It replaces `{controller_epoch}` in a sentence.
+    #[doc(hidden)]
+    fn controller_epoch(&self) -> &'static str {
+        "controller epoch"
+    }
+
     /// The number of `write`.
     fn write(&self, write: WriteId) -> String {
         (u64::from(write.0) + 1).to_string()
@@ -92,6 +98,8 @@ impl Names for Numbered {
 
 /// The label that stands for [`Names::strong_write`].
 const STRONG_WRITE: &str = "strong_write";
+/// The label that stands for [`Names::controller_epoch`].
+const CONTROLLER_EPOCH: &str = "controller_epoch";
 
 impl Evidence {
     /// Creates evidence. `kind` is a short stable name, part of a finding's signature. In `sentence`, `{label}` stands
@@ -144,8 +152,8 @@ impl Evidence {
     pub fn labels_without_fact(&self) -> Vec<&'static str> {
         let labels =
             self.sentence.split('{').skip(1).map(|rest| rest.split('}').next().unwrap_or(rest));
-        let labels =
-            labels.map(|label| label.trim_start_matches('@')).filter(|&it| it != STRONG_WRITE);
+        let labels = labels.map(|label| label.trim_start_matches('@'));
+        let labels = labels.filter(|it| ![STRONG_WRITE, CONTROLLER_EPOCH].contains(it));
         labels.filter(|label| self.facts.iter().all(|(name, _)| name != label)).collect()
     }
 
@@ -175,6 +183,7 @@ impl Evidence {
                     words.push_str(&names.epoch_with_noun(*epoch));
                 }
                 None if label == STRONG_WRITE => words.push_str(names.strong_write()),
+                None if label == CONTROLLER_EPOCH => words.push_str(names.controller_epoch()),
                 Some((_, fact)) => fact.write(&mut words, names, shows_writes),
                 None => words.push_str(label),
             }

@@ -15,6 +15,9 @@ pub use crate::properties::hw_monotonicity::excuses::Excuses;
 pub use crate::properties::linearizable_read_below_hw::Read;
 pub use crate::properties::stale_epoch_rejection::arrivals::Receiver;
 pub use crate::properties::stale_epoch_rejection::files::MAY_NOT_HAVE_HEARD;
+pub use crate::properties::stale_epoch_rejection::further::{
+    Decision, Decisions, Delivery, Epochs, Known, Sighting, Turn,
+};
 pub use commits::{Commits, Tracking, Voters};
 pub use unsure::{Place, Unsure};
 pub use values::Values;

@@ -9,6 +9,7 @@
 pub(crate) mod arrivals;
 mod excuses;
 pub(crate) mod files;
+pub(crate) mod further;
 mod words;
 
 use crate::invariant::{Finding, Invariant};
@@ -18,7 +19,8 @@ use arrivals::{Flaw, Receiver, ReceiverBefore};
 /// A packet from another leader epoch, or from another leader, changes nothing at its receiver: neither its log, nor
 /// its HW, nor its epoch, nor the ISR, nor who leads. The receiver may be a controller.
 ///
-/// A node that learns of elections by messages must reject a packet only once it knows of a later epoch.
+/// A node that learns of elections by messages must reject a packet only once it knows of a later epoch. Nodes can also
+/// declare a controller epoch and broker epochs, which `further.rs` checks.
 #[derive(Debug)]
 pub struct StaleEpochRejection;
 

@@ -74,6 +74,8 @@ declare_model! {
 
         /// The controller accepts a proposal only in the controller epoch for which it was made.
         pub(crate) fence_old_proposals: bool,
+        /// A new ISR begins a new controller epoch, so that brokers can tell it from the one before.
+        pub(crate) number_isr_changes: bool,
         /// A refusal ends the controller epoch, so that no copy of the proposal counts (Kafka: the late request).
         pub(crate) end_epoch_on_refusal: bool,
         /// A follower joins the ISR only with the broker epoch of its present process.
@@ -123,6 +125,7 @@ impl Default for Settings {
             fence_old_metadata: true,
             register_first: true,
             fence_old_proposals: true,
+            number_isr_changes: true,
             end_epoch_on_refusal: true,
             check_broker_epoch: true,
             distrust_restarted: true,

@@ -2,7 +2,7 @@
 
 use crate::log::{LeaderEpoch, Offset, Position, Record, Snapshot};
 use highwater_engine::collections::Set;
-use highwater_nodes::Id;
+use highwater_nodes::{Assignment, Id};
 use std::fmt;
 use std::time::Duration;
 
@@ -117,6 +117,11 @@ impl Partition {
     pub fn new(brokers: impl Iterator<Item = Id>) -> Self {
         let isr: Set<Id> = brokers.collect();
         Self { controller_epoch: 1, leader_epoch: 1, leader: isr.first(), isr }
+    }
+
+    /// What its controller epoch names.
+    pub fn assignment(self) -> Assignment {
+        Assignment::new(self.leader_epoch, self.leader, self.isr)
     }
 
     /// Whether the leader of `other` leads here too, without an election in between.

@@ -5,6 +5,7 @@ import os as _os
 from ._assignment import Assigning, Assignment
 from ._clock import clocks as _clocks
 from ._declarations import Action, Claim, Option, Rule
+from ._fencing import Epochs, Fencing
 from ._findings import check_findings
 from ._node import CONTROLLER, Log, Node
 from ._pipes import pipes as _pipes
@@ -16,6 +17,8 @@ __all__ = [
     "Assigning",
     "Assignment",
     "Claim",
+    "Epochs",
+    "Fencing",
     "Log",
     "Node",
     "Option",

@@ -4,8 +4,9 @@ import re
 import sys
 import sysconfig
 import traceback
-from collections.abc import Container
+from collections.abc import Callable, Container
 from functools import cache
+from inspect import unwrap
 from pathlib import Path
 
 from ._declarations import UnrepeatableError, UsageError
@@ -20,6 +21,13 @@ def is_ours(file: str) -> bool:
 
 def place(file: str, line: int | None) -> str:
     return f"{Path(file).name}, line {line}"
+
+
+def place_of(method: Callable[..., object]) -> str:
+    """The line at which a method is defined."""
+    code = getattr(unwrap(method), "__code__", None)
+    name = getattr(method, "__name__", type(method).__name__)
+    return place(code.co_filename, code.co_firstlineno) if code else f"`{name}`"
 
 
 def calling_place() -> str:

@@ -8,7 +8,8 @@ from typing import Any, ClassVar, Generic, NoReturn, TypeVar, cast
 from ._declarations import Action, UsageError
 from ._encoding import encode, order
 from ._failure import calling_place, place
-from ._numbers import EPOCH, NODE, READ, TICKS, VALUE, VALUE_OR_NONE, Range
+from ._fencing import Fencing, carried_to
+from ._numbers import EPOCH, NODE, READ, TICKS, VALUE, VALUE_OR_NONE, Range, numbers_of_epochs
 from ._text import message_texts
 
 T = TypeVar("T")
@@ -253,7 +254,14 @@ class Node:
             step.check("the receiver", to, NODE)
             if own is not None:
                 step.check("the message's epoch, from `epoch_of`,", own, EPOCH)
-            step.add(send={"to": to, "epoch": own, **message})
+            sent: dict[str, Any] = {"to": to, "epoch": own, **message}
+            if issubclass(role, Fencing) and (
+                epochs := carried_to(role, step.request["id"], kind, fields)
+            ):
+                for name, number, allowed in numbers_of_epochs(epochs):
+                    step.check(f"{name}, from `epochs_of`,", number, allowed)
+                sent["epochs"] = epochs
+            step.add(send=sent)
 
     def set_timer(self, name: str, ticks: int) -> None:
         """Sets or restarts a timer, which fires once. Without clocks, it may fire at any moment.

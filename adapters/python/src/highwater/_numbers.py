@@ -112,6 +112,14 @@ def numbers_of_assignment(assignment: dict[str, Any]) -> Iterator[Number]:
         yield "a member of `Assignment.isr`", member, REPLICA
 
 
+def numbers_of_epochs(epochs: dict[str, Any]) -> Iterator[Number]:
+    if epochs["controller"] is not None:
+        yield "`Epochs.controller`", epochs["controller"], EPOCH
+    for broker, epoch in epochs["brokers"]:
+        yield "a key of `Epochs.brokers`", broker, REPLICA
+        yield "an epoch in `Epochs.brokers`", epoch, EPOCH
+
+
 def are_plain(entries: list[Any]) -> bool:
     """Whether all entries are surely valid. Each step tests the whole log, so this must be quick."""
     epoch_max = EPOCH.most

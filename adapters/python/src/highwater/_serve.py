@@ -11,6 +11,7 @@ from ._assignment import Assigning
 from ._audit import Audited
 from ._declarations import Claim, Option, Rule, UsageError
 from ._failure import calling_place, failure
+from ._fencing import Fencing
 from ._guard import Guard
 from ._host import Corrupt, Host, Tear
 from ._node import Node
@@ -109,11 +110,19 @@ def serve(
     if sys.stdin.isatty():
         sys.exit(f"Run these nodes with: highwater search --program 'python3 {sys.argv[0]}'")
     options = options or {}
+    fences = [bool(it and issubclass(it, Fencing)) for it in (replica, controller)]
+    assigns = bool(controller and issubclass(controller, Assigning))
+    if any(fences) and not (all(fences) and assigns):
+        sys.exit(
+            f"{calling_place()}: give the replica the base class Fencing, and the controller both "
+            "Assigning and Fencing"
+        )
     implied = {
         "linearizable": claims is None or bool(claims) and ADDITIONS.issuperset(claims),
         "log": replica.view is not Node.view,
         "electable": controller and controller.electable is not Node.electable,
-        "assignment": controller and issubclass(controller, Assigning),
+        "assignment": assigns,
+        "fencing": all(fences),
         "torn-writes": tear,
         "corruption": corrupt,
     }

@@ -19,6 +19,7 @@ impl Call {
     pub const VARYING: Self = Self("`.varying(option, values)`");
     pub const LOSSES_IN_TURN: Self = Self("`Fault::LossesInTurn`");
     pub const CLOCK_RESET: Self = Self("`Fault::ClockReset`");
+    pub const WITH_FENCING: Self = Self("`.with_fencing`");
     pub const LEADING: Self = Self("`LogView::leading`");
     pub const WITH_STATE_MACHINE: Self =
         Self("`LogView::with_applied` needs `Nodes::with_state_machine`");

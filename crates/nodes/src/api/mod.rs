@@ -7,6 +7,7 @@ mod claims;
 pub(crate) mod cluster;
 pub(crate) mod configurations;
 pub(crate) mod faults;
+pub(crate) mod fencing;
 pub(crate) mod io;
 mod levels;
 pub(crate) mod log_view;

@@ -137,6 +137,8 @@ impl<N: Node> Nodes<N> {
             excepted_parts: Default::default(),
             electable: None,
             assignment: None,
+            fencing: None,
+            declares_fencing: None,
             refuses_below_minimum: false,
             serves_without: Limit::AtMost(0),
             catches_up_when_idle: false,
@@ -362,13 +364,14 @@ impl<N: Node> Nodes<N> {
 
     /// Declares that a built-in invariant cannot apply to this protocol. Reports name it, with the reason.
     ///
-    /// Without `epoch-order`, the other invariants compare entries by their values alone. Four names give up only a
+    /// Without `epoch-order`, the other invariants compare entries by their values alone. These names give up only a
     /// part of an invariant:
     ///
     /// * `catch-up`: replicas need not get the committed entries in `recovery`.
     /// * `hw-without-writes`: replicas may learn the HW only with the next write.
     /// * `follower-hw`: the first HW that a follower learns in a new epoch may be lower, as in Kafka.
     /// * `fresh-reads`: a read may return an earlier committed prefix, as a consumer's does.
+    /// * `controller-epoch`, `broker-epochs`: a model [with fencing](Nodes::with_fencing) lacks this kind of epochs.
     ///
     /// # Panics
     /// If there is no such invariant.

@@ -68,5 +68,11 @@ pub(crate) fn not_applicable(setup: &Setup) -> Vec<(&'static str, &'static str)>
     };
     let controller = hides_assignment
         .then(|| ("stale-epoch-rejection at the controller", lasting(format!("{UNCHECKED}{how}"))));
-    whole.chain(parts.filter_map(|(name, why)| Some((name, why?)))).chain(controller).collect()
+    let is_off = setup.declares_fencing.is_some() && setup.fencing.is_none();
+    let further = is_off.then(|| {
+        let how = r#"saved without these checks; a scenario gets them by "further_epochs": true"#;
+        ("further epochs", lasting(format!("{UNCHECKED}{how}")))
+    });
+    let parts = parts.filter_map(|(name, why)| Some((name, why?)));
+    whole.chain(parts).chain(controller).chain(further).collect()
 }

@@ -19,7 +19,8 @@ const STATEMENTS: [(PropertyId, &str); 7] = [
     (
         PropertyId::StaleEpochRejection,
         "a message of an earlier epoch than its receiver knows changes neither the receiver's log, nor its HW, nor \
-         its epoch, nor the ISR, nor who leads",
+         its epoch, nor the ISR, nor who leads; a controller epoch, if declared, never goes back, and names one \
+         assignment",
     ),
     (
         PropertyId::MinInsyncAdmission,

@@ -5,10 +5,12 @@ use crate::api::log_view::{KEY, entry, epoch_of, value_id, value_in};
 use crate::checks::commits::Commit;
 use crate::checks::common::COMMON;
 use crate::checks::electable::Electable;
+use crate::checks::further_epochs::{FurtherEpochs, Pending};
 use crate::checks::logs::Logs;
 use crate::checks::own::{
     APPLIED_STATE, ELECTABLE, LEADER_BEFORE_COMMIT, LEADER_WRITES, WEAK_READS,
 };
+use crate::checks::situations::Situations;
 use crate::checks::snapshots;
 use crate::checks::weak::WeakRequests;
 use crate::progress::Recovered;
@@ -41,6 +43,8 @@ pub(super) struct LogWatch {
     applying: Set<Id>,
     /// The nodes that the controller may elect, if `electable-has-committed` is checked and holds so far.
     pub electable: Option<Electable>,
+    /// `None` unless the model has further epochs, and `stale-epoch-rejection` is checked.
+    further_epochs: Option<FurtherEpochs>,
     pub(super) weak: WeakRequests,
     /// Those of `leader-writes` and `weak-reads` that are checked and hold so far.
     of_weak: Selection,
@@ -53,7 +57,7 @@ pub(super) struct LogWatch {
 }
 
 clone_in_place!(LogWatch: copied { kinds_with_epochs } cloned { logs, checker, awaits_commit, reported, checks_applied, applying,
-    electable, weak, of_weak, compared, has_reconfigured });
+    electable, further_epochs, weak, of_weak, compared, has_reconfigured });
 
 impl LogWatch {
     pub fn new(
@@ -72,6 +76,9 @@ impl LogWatch {
             checks_applied: selection.contains(APPLIED_STATE),
             applying: Set::new(),
             electable: selection.contains(ELECTABLE).then(Electable::default),
+            further_epochs: (simulator.fencing.is_some()
+                && selection.contains(PropertyId::StaleEpochRejection))
+            .then(FurtherEpochs::default),
             weak: WeakRequests::default(),
             of_weak: selection.and(Selection::of(&[LEADER_WRITES, WEAK_READS])),
             kinds_with_epochs: Vec::new(),
@@ -84,6 +91,11 @@ impl LogWatch {
         }
         watch.read_controller(simulator, world);
         watch.check_replicas(findings);
+        if let Some(evidence) =
+            watch.further_epochs.as_mut().and_then(|it| it.start(simulator, world))
+        {
+            watch.checker.report(PropertyId::StaleEpochRejection, evidence, findings);
+        }
         watch
     }
 
@@ -287,8 +299,8 @@ impl LogWatch {
         &mut self,
         simulator: Simulator<'_>,
         world: &World,
-        step: &Step,
-        effects: &Effects,
+        (step, effects): (&Step, &Effects),
+        situations: Option<&mut Situations>,
         findings: &mut Findings,
     ) {
         let id = step.node().filter(|&id| id != Id::CONTROLLER);
@@ -316,6 +328,10 @@ impl LogWatch {
             }
             _ => {}
         }
+        let mut pending = None;
+        if simulator.fencing.is_some() {
+            pending = Pending::of(simulator, world, (step, effects), stale, &self.logs);
+        }
         if world.simulation.is_some() {
             Id::all(simulator.nodes).for_each(|id| self.read_view(simulator, world, id, findings));
         } else if let Some(id) = id {
@@ -329,6 +345,9 @@ impl LogWatch {
         }
         if let Some(packet) = stale {
             self.observe(Event::PacketHandled(packet), findings);
+        }
+        if let Some(pending) = &pending {
+            self.check_further_epochs(pending, situations, findings);
         }
         for (id, request, answer) in &effects.answers {
             self.logs.serving = (*id != Id::CONTROLLER).then(|| NodeId::from(*id));
@@ -358,6 +377,23 @@ impl LogWatch {
                     evidence: Evidence::told("no-leader", words),
                 });
             }
+        }
+    }
+
+    #[inline(never)]
+    fn check_further_epochs(
+        &mut self,
+        step: &Pending,
+        situations: Option<&mut Situations>,
+        findings: &mut Findings,
+    ) {
+        if let Some(situations) = situations {
+            situations.note_epochs(&step.sighting);
+        }
+        let Some(ghost) = &mut self.further_epochs else { return };
+        findings.tested[PropertyId::StaleEpochRejection.index()] += u64::from(step.is_test());
+        if let Some(evidence) = ghost.check(step, &self.logs) {
+            self.checker.report(PropertyId::StaleEpochRejection, evidence, findings);
         }
     }
 
@@ -479,6 +515,9 @@ impl LogWatch {
             self.electable.as_ref().and_then(|it| it.digest(renaming.is_some()))
         {
             words.write_u128(lossy_nodes);
+        }
+        if let Some(ghost) = &self.further_epochs {
+            words.write_u128(ghost.digest());
         }
         if let Some(sum) = self.weak.digest() {
             words.write_u128(sum);

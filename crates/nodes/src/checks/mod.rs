@@ -4,6 +4,7 @@ mod applicable;
 mod commits;
 mod common;
 mod electable;
+mod further_epochs;
 pub(crate) mod ghost;
 mod hints;
 mod linearizability;
@@ -151,7 +152,10 @@ impl Checks {
         findings: &mut Findings,
     ) {
         if let Some(log) = &mut self.log {
-            COMMON.check(findings, |findings| log.check(simulator, world, step, effects, findings));
+            let situations = self.situations.as_deref_mut();
+            COMMON.check(findings, |findings| {
+                log.check(simulator, world, (step, effects), situations, findings);
+            });
         }
         if let Some(situations) = &mut self.situations {
             situations.note(

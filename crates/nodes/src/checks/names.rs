@@ -42,4 +42,8 @@ impl Names for NodeNames<'_> {
     fn strong_write(&self) -> &'static str {
         "write"
     }
+
+    fn controller_epoch(&self) -> &'static str {
+        self.0.declared.controller_epoch.unwrap_or("controller epoch")
+    }
 }

@@ -36,6 +36,7 @@ impl<N: Node> Nodes<N> {
         findings: &mut Findings,
     ) -> Outcome {
         let copy = (OwnGhost::<N>::LOOKS_AT_STEPS && before.is_none()).then(|| cluster.clone());
+        cluster.world.note_epochs(self.simulator(), step, effects);
         let outcome = cluster.apply(self, step, effects, None);
         if !outcome.is_refused() {
             ghost.checks.check(self.simulator(), &cluster.world, step, effects, findings);

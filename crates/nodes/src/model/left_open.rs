@@ -6,9 +6,11 @@ use crate::api::varying;
 use crate::progress::plan::Stress;
 use crate::progress::report::remedy;
 use crate::progress::{Bounds, Timeout};
+use crate::world::setup::Part;
 use crate::world::{Simulator, World};
 use crate::{Fault, Node, Nodes};
 use highwater_engine::vocabulary::Claim;
+use highwater_invariants::PropertyId;
 
 /// The limits of losses that are below the size of the cluster, in words.
 fn limits_of_losses(simulator: Simulator<'_>) -> Vec<String> {
@@ -50,6 +52,14 @@ fn limits_of_time(simulator: Simulator<'_>, world: &World) -> Vec<(String, Strin
         open.push(("a whole load".into(), remedy));
     }
     open
+}
+
+/// Whether a controller shows its assignment, and the model has neither declared nor excepted the further epochs.
+fn may_have_further_epochs(simulator: Simulator<'_>) -> bool {
+    simulator.assignment.is_some()
+        && simulator.declares_fencing.is_none()
+        && !simulator.excepts(PropertyId::StaleEpochRejection)
+        && (simulator.checks(Part::ControllerEpoch) || simulator.checks(Part::BrokerEpochs))
 }
 
 /// What a clean result leaves open, each with the reason or the remedy.
@@ -98,6 +108,10 @@ pub(crate) fn left_open(
     }
     if simulator.survives_slow_followers && !faults.has(Fault::Cut) {
         open.push(("slow followers".into(), "add cut to --faults".into()));
+    }
+    if may_have_further_epochs(simulator) {
+        let remedy = format!("if there are any, declare them by {}", Call::WITH_FENCING);
+        open.push(("controller and broker epochs".into(), simulator.translated(remedy)));
     }
     let lacks_progress = simulator.has_writes && !simulator.is_responsive;
     if lacks_progress {

@@ -11,6 +11,7 @@ use crate::progress::plan::{Revision, STRESS, Stress};
 use crate::shrink::simplify;
 use crate::step::{self, KINDS};
 use crate::world::Effects;
+use crate::world::epochs::EpochAccess;
 use crate::{Cluster, Fault, MessageName, Node, Nodes, Step, generate};
 use highwater_base::text::expected;
 use highwater_engine::collections::Set;
@@ -103,7 +104,9 @@ impl<N: Node> Model for Nodes<N> {
         };
         let stress = Stress::parameter(&self.setup);
         let revision = self.setup.has_writes.then(Revision::parameter);
-        Self::parameters().into_iter().map(scoped).chain(stress).chain(revision).collect()
+        let fencing = self.setup.declares_fencing.map(|_| EpochAccess::parameter());
+        let usual = Self::parameters().into_iter().map(scoped);
+        usual.chain(stress).chain(revision).chain(fencing).collect()
     }
 
     fn fix_parameters(&mut self, fixed: Fixed) {

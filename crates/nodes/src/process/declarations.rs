@@ -21,6 +21,8 @@ pub struct Hosted {
     pub lengths: Option<RangeInclusive<u32>>,
     /// [`LogNode::EPOCH`](crate::LogNode::EPOCH).
     pub epoch: Option<&'static str>,
+    /// The program's word for the controller epoch.
+    pub controller_epoch: Option<&'static str>,
     /// Whether a message's epoch 0 may mean "no epoch". It is then ignored until that kind of message has had another.
     pub is_zero_ambiguous: bool,
     /// The Rust calls in hints, each with its replacement.

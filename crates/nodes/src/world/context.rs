@@ -46,6 +46,8 @@ pub(crate) struct Effects {
     pub has_saved: bool,
     /// The invariants that a program has checked itself, each with its violation.
     pub checks: Vec<(highwater_invariants::PropertyId, Option<String>)>,
+    /// The further epochs of the node before the step, once [`World::note_epochs`](super::World::note_epochs) has run.
+    pub known: Option<highwater_invariants::distributed::Known>,
 }
 
 impl Default for Effects {
@@ -64,6 +66,7 @@ impl Default for Effects {
             has_io_error: false,
             has_saved: false,
             checks: Vec::new(),
+            known: None,
         }
     }
 }

@@ -7,6 +7,7 @@ mod context;
 pub(crate) mod disk;
 mod disk_faults;
 mod down_log;
+pub(crate) mod epochs;
 mod hints;
 mod identity;
 mod input;

@@ -5,6 +5,7 @@ use crate::api::log_view::{entry, value_in};
 use crate::checks::state_machine::StateMachine;
 use crate::progress::plan::{Revision, Stress};
 use crate::step::{self, OUTCOMES_MAX};
+use crate::world::epochs::EpochAccess;
 use crate::world::storage::Storage;
 use crate::{Action, Assignment, Fault, Id, Limit, LogView, MessageName, Step};
 use highwater_base::debug_text::{beginning_of, brief};
@@ -74,6 +75,10 @@ pub(crate) struct Setup {
     pub electable: Option<Electable>,
     /// [`Assigning::assignment`](crate::Assigning::assignment).
     pub assignment: Option<Assigned>,
+    /// The further epochs, if they are checked.
+    pub fencing: Option<&'static EpochAccess>,
+    /// The same, before a file has turned them off.
+    pub declares_fencing: Option<&'static EpochAccess>,
     /// Whether a leader appends no value while its ISR is below `min.insync`.
     pub refuses_below_minimum: bool,
     /// The number of nodes that may stay down while clients are served.
@@ -159,12 +164,21 @@ pub(crate) enum Part {
     FreshReads,
     /// Of `catch-up`: every replica learns the HW, even if no further write comes.
     HwWithoutWrites,
+    /// Of `stale-epoch-rejection`, in a model with further epochs.
+    ControllerEpoch,
+    BrokerEpochs,
 }
 
 impl Part {
     /// The names in `except` and in reports.
-    pub const NAMES: [&'static str; 4] =
-        ["catch-up", "follower-hw", "fresh-reads", "hw-without-writes"];
+    pub const NAMES: [&'static str; 6] = [
+        "catch-up",
+        "follower-hw",
+        "fresh-reads",
+        "hw-without-writes",
+        "controller-epoch",
+        "broker-epochs",
+    ];
 }
 
 /// A type of nodes.

@@ -12,7 +12,8 @@ use std::ops::{Deref, DerefMut};
 
 type Field = fn(&mut Settings) -> &mut bool;
 
-/// The rules that came later, each after the first revision that has it. A new rule gets a new last row and revision.
+/// The rules that came later, each after the first revision that has it. A rule that changes the protocol gets a
+/// new last row and revision.
 const ADDED: &[(u8, &str, Field)] = &[
     (1, "keep-busy-followers", |it| &mut it.keep_busy_followers),
     (1, "fence-old-heartbeats", |it| &mut it.fence_old_heartbeats),

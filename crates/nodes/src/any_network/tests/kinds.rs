@@ -10,12 +10,14 @@ const OF_STEPS: &str = "
     accepted-without-quorum acked-not-in-history acked-not-on-leader answered-after-loss answered-before-append
     appended-below-min-insync applied-hw-decreased applied-prefixes-disagree committed-again committed-beyond-log
     committed-twice committed-without-quorum committed-write-refused cut-below-own-hw
+    controller-epoch-decreased controller-epoch-names-two-assignments
     electable-node-lacks-committed-entry epoch-and-offset-name-two-entries epoch-decreased-in-log foreign-leader-obeyed
     hw-decreased isr-member-lacks-committed-entry isr-members-disagree leader-lacks-committed-entry
     leader-replaced-committed-entry no-leader read-above-hw read-at-follower read-behind-own-hw read-not-committed
     read-not-in-log read-not-in-log-order read-not-last-committed read-not-linearizable read-of-unwritten-value
     readmitted-node-lacks-committed-entry reads-disagree refused-write-changed-log refused-write-committed
-    refused-write-took-effect stale-epoch-obeyed uncommitted-entry-applied uncommitted-entry-compacted
+    refused-write-took-effect stale-broker-epoch-obeyed stale-controller-epoch-obeyed stale-epoch-obeyed
+    uncommitted-entry-applied uncommitted-entry-compacted
     unknown-entry-compacted unwritten-value-committed value-read-twice weak-read-not-committed writes-out-of-order
     wrong-applied-state wrong-entry-compacted";
 

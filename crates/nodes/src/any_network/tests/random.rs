@@ -1,8 +1,8 @@
 //! Random protocols: a seed decides what a node does with each input in each state.
 
 use crate::{
-    Action, Answer, Assigning, Assignment, Cluster, Electing, Fault, Id, Io, Level, Limit, LogNode,
-    LogView, Node, Nodes, Request, Step, Value,
+    Action, Answer, Assigning, Assignment, Cluster, Electing, Epochs, Fault, Fencing, Id, Io,
+    Level, Limit, LogNode, LogView, Node, Nodes, Request, Step, Value,
 };
 use highwater_base::dice::Dice;
 use highwater_base::parallel::lock;
@@ -46,6 +46,8 @@ pub struct Automaton {
     value: Option<Value>,
     is_committed: bool,
     request: Option<Request>,
+    /// Selects what the phase means to [`Fencing`], so that one check does not hide the others.
+    fences: u64,
 }
 
 /// A kind, an epoch and a value.
@@ -76,7 +78,7 @@ impl Node for Automaton {
 
     fn start(disk: Option<Self::Disk>, io: &mut Io<Self>) -> Self {
         let (phase, value) = disk.unwrap_or_default();
-        let mut node = Self { phase, value, ..Self::default() };
+        let mut node = Self { phase, value, fences: io.config().seed / 3 % 3, ..Self::default() };
         node.react("start", None, io);
         node
     }
@@ -156,6 +158,24 @@ impl LogNode for Automaton {
 impl Assigning for Automaton {
     fn assignment(&self) -> Assignment {
         Assignment::new(self.epoch, None, self.electable())
+    }
+}
+
+impl Fencing for Automaton {
+    fn known_epochs(&self) -> Epochs {
+        match self.fences {
+            0 => Epochs::new().with_broker(Id::new(0), self.phase),
+            1 => Epochs::new().with_controller(self.phase + 3 * self.epoch),
+            _ => Epochs::new().with_controller(self.epoch),
+        }
+    }
+
+    fn epochs_of(from: Id, &(kind, ..): &Message) -> Epochs {
+        Epochs::new().with_brokers((from != Id::CONTROLLER).then_some((Id::new(0), kind)))
+    }
+
+    fn metadata(&self) -> Option<Assignment> {
+        (self.fences == 2 && self.phase == 1).then(|| Assignment::new(0, Id::new(0), []))
     }
 }
 

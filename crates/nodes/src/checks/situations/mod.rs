@@ -16,6 +16,7 @@ use highwater_engine::collections::Set;
 use highwater_engine::model::Operation;
 use highwater_engine::sim::MessageId;
 use highwater_engine::vocabulary::Claim;
+use highwater_invariants::distributed::Sighting;
 use highwater_invariants::{LeaderEpoch, MAX_NODES, View};
 use std::mem::take;
 use table::{LATE_TRUNCATION, REPORTED_FAULTS, Situation};
@@ -110,6 +111,14 @@ impl Situations {
                     self.reach(Situation::ServedOneWay, !recovered.outage.one_way().is_empty());
                 }
             }
+        }
+    }
+
+    /// Notes the stale further epochs of a step's message.
+    pub(super) fn note_epochs(&mut self, sighting: &Sighting) {
+        if !self.is_over {
+            self.reach(Situation::StaleControllerEpoch, sighting.of_controller.is_some());
+            self.reach(Situation::StaleBrokerEpoch, sighting.of_broker.is_some());
         }
     }
 

@@ -5,6 +5,7 @@ use crate::api::faults::Attribute;
 use crate::progress::Reason;
 use crate::progress::effort::Effort;
 use crate::world::Simulator;
+use crate::world::setup::Part;
 use highwater_base::text::lasting;
 use highwater_engine::vocabulary::Claim;
 use std::collections::BTreeMap;
@@ -28,6 +29,11 @@ macro_rules! situations {
 }
 
 situations! {
+    // These come first, because a check is untested without them, and a report names only the first few.
+    StaleControllerEpoch: "situations.a message with a stale controller epoch arrives",
+        |model| model.fencing.is_some() && model.checks(Part::ControllerEpoch);
+    StaleBrokerEpoch: "situations.a message with a stale broker epoch arrives",
+        |model| model.fencing.is_some() && model.checks(Part::BrokerEpochs);
     MessageBeforeRestart: "situations.a message from before a restart arrives",
         |_| true;
     CrashWithRequest: "situations.a node crashes while a request is open",
