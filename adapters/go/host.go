@@ -205,12 +205,11 @@ func (i *instance) reply(model *Model) []byte {
 // assignment returns what the node shows under the model's claims, and the name of the method that has given it.
 func (i *instance) assignment(model *Model) (*Assignment, string) {
 	if it, is := i.node.(Assigning); is && i.io.id == Controller && slices.Contains(model.Claims, Assigned) {
-		shown := it.Assignment()
-		return &Assignment{shown.Epoch, shown.Leader, orEmpty(shown.ISR)}, "Assignment"
+		return it.Assignment().wire(), "Assignment"
 	}
 	if it, is := i.node.(MetadataKeeper); is && i.io.id != Controller && slices.Contains(model.Claims, Fenced) {
 		if shown := it.Metadata(); shown != nil {
-			return &Assignment{shown.Epoch, shown.Leader, orEmpty(shown.ISR)}, "Metadata"
+			return shown.wire(), "Metadata"
 		}
 	}
 	return nil, ""

@@ -88,6 +88,11 @@ func (l *Log) wire() *wireLog {
 	return w
 }
 
+func (a Assignment) wire() *Assignment {
+	a.ISR = orEmpty(a.ISR)
+	return &a
+}
+
 func (v View) encode(assignment *Assignment, epochs *wireEpochs) []byte {
 	return encode(struct {
 		View

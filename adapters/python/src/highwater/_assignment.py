@@ -2,6 +2,7 @@
 
 from collections.abc import Iterable
 from dataclasses import dataclass
+from typing import Any
 
 
 @dataclass
@@ -20,3 +21,8 @@ class Assigning:
     def assignment(self) -> Assignment:
         """The epoch, the leader and the ISR. It must not change the node."""
         raise NotImplementedError(f"{type(self).__name__} must define `assignment`")
+
+
+def view_of_assignment(shown: Assignment) -> dict[str, Any]:
+    """An assignment, as the node protocol has it."""
+    return vars(shown) | {"isr": sorted(shown.isr)}

@@ -4,7 +4,7 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
-from ._assignment import Assignment
+from ._assignment import Assignment, view_of_assignment
 from ._declarations import UsageError
 from ._failure import place_of
 
@@ -55,7 +55,7 @@ def view_of_epochs(node: Fencing) -> dict[str, Any]:
     if (told := role.metadata(node)) is not None:
         if not isinstance(told, Assignment):
             raise UsageError(f"{place_of(role.metadata)}: return an Assignment or None")
-        view["assignment"] = vars(told) | {"isr": sorted(told.isr)}
+        view["assignment"] = view_of_assignment(told)
     return view
 
 
