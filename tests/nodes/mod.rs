@@ -9,6 +9,8 @@ mod levels;
 mod progress;
 mod recovery;
 mod responsive;
+mod slow_disks;
+mod successions;
 mod varying;
 mod views;
 mod waived_recovery;

@@ -103,7 +103,7 @@ impl<'m> Steps<'m> {
             let step = match Kind(kind) {
                 step::DELIVER => self.delivery(world),
                 step::TIMEOUT if !self.rng.chance(1, self.early_one_in) => {
-                    next_timer(&self.simulator, world, self.simulator.all(), &mut self.rng)
+                    next_timer(&self.simulator, world, self.simulator.all(), None, &mut self.rng)
                 }
                 kind => self.any(world, kind),
             };

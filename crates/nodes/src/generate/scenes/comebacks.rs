@@ -151,7 +151,7 @@ impl Scenes<'_> {
     }
 
     /// These nodes get their late messages, and a heartbeat.
-    fn plan_reunion(&mut self, side: Set<Id>, leader: Id) {
+    pub(super) fn plan_reunion(&mut self, side: Set<Id>, leader: Id) {
         self.first_fresh = MessageId(0);
         self.late.clear();
         self.moves.extend([Move::Side(side), TALK, Move::ShortTimer(leader), TALK]);
@@ -163,7 +163,7 @@ impl Scenes<'_> {
     }
 
     /// One attempt to replace the leader `from` by `to`.
-    fn plan_election(&mut self, world: &World, summaries: &Summaries, from: Id, to: Id) {
+    pub(super) fn plan_election(&mut self, world: &World, summaries: &Summaries, from: Id, to: Id) {
         if self.simulator.controller.is_some() {
             self.plan_decision(world, from, to);
         } else {

@@ -79,6 +79,30 @@ impl Handover {
     }
 }
 
+/// Up to two steps after which the controller has a later epoch, and a leader and an ISR without `node`.
+pub(super) fn exclusion(
+    simulator: Simulator<'_>,
+    world: &World,
+    node: Id,
+    rng: &mut Dice,
+) -> Option<Vec<Step>> {
+    let before = world.assignment(simulator)?;
+    let excludes = |after: Assignment| {
+        after.epoch > before.epoch && after.leader.is_some() && !after.isr.contains(node.into())
+    };
+    let mut plans = plans(simulator, world, node);
+    while !plans.is_empty() {
+        let plan = plans.swap_remove(rng.below(plans.len() as u32) as usize);
+        // The search itself reports a panic.
+        if caught(|| assignment_after(simulator, world, &plan).is_some_and(excludes))
+            .unwrap_or(true)
+        {
+            return Some(plan);
+        }
+    }
+    None
+}
+
 const fn command(step: &Step) -> Option<&Cow<'static, str>> {
     if let Step::Act { action, .. } = step { Some(action) } else { None }
 }

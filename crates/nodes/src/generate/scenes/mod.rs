@@ -4,8 +4,9 @@
 //!
 //! So one part of the cluster makes progress, while the rest becomes stale.
 //!
-//! A run's [`style`] has a plot: [`splits`], [`stragglers`], [`races`], [`incidents`] or [`comebacks`]. That draws each
-//! scene as a list of moves, and [`play`] turns those into steps. Some runs add [`strikes`].
+//! A run's [`style`] has a plot: [`splits`], [`stragglers`], [`races`], [`incidents`], [`comebacks`] or
+//! [`successions`]. That draws each scene as a list of moves, and [`play`] turns those into steps. Some runs add
+//! [`strikes`] or [`stalls`].
 
 mod comebacks;
 mod handover;
@@ -14,9 +15,11 @@ mod incidents;
 mod play;
 mod races;
 mod splits;
+mod stalls;
 mod stragglers;
 mod strikes;
 mod style;
+mod successions;
 
 pub(super) use style::{Plot, has_races};
 
@@ -35,10 +38,12 @@ use highwater_invariants::{LeaderEpoch, MAX_NODES};
 use holds::Holds;
 use races::Race;
 use smallvec::SmallVec;
+use stalls::Stall;
 use std::collections::VecDeque;
 use stragglers::Stragglers;
 use strikes::Strikes;
 use style::Style;
+use successions::Succession;
 
 /// Number of steps after which a side stops trying to get a write answered.
 const PROGRESS_MAX: u32 = 150;
@@ -68,6 +73,10 @@ enum Move {
     LongTimer(Id),
     /// Its shortest timer fires: such timers send heartbeats and retries.
     ShortTimer(Id),
+    /// The stalled node has a timeout.
+    StalledTimer,
+    /// Its work in progress may finish.
+    EndStall,
     /// These nodes are the side from here on.
     Side(Set<Id>),
     /// The side exchanges messages until one of its nodes leads in an epoch after `epoch`.
@@ -101,7 +110,9 @@ pub(super) struct Scenes<'m> {
     holds: Holds,
     race: Race,
     comeback: Option<Comeback>,
+    succession: Succession,
     handover: Handover,
+    stall: Stall,
     stragglers: Stragglers,
     strikes: Option<Box<Strikes>>,
     last_action: Option<Action>,
@@ -144,6 +155,13 @@ impl<'m> Scenes<'m> {
         scenes
     }
 
+    /// A run in which leaders are deposed by two elections within one lease.
+    pub fn succeeding(simulator: Simulator<'m>, options: &'m SequenceOptions, rng: Dice) -> Self {
+        let mut scenes = Self::new(simulator, options, rng);
+        scenes.style.plot = Plot::Successions;
+        scenes
+    }
+
     /// The rest of a run whose last step was at the node `last`. It usually ends the faults that scenes never end.
     pub fn continuing(
         simulator: Simulator<'m>,
@@ -161,7 +179,7 @@ impl<'m> Scenes<'m> {
             });
             scenes.moves = ends.filter(|_| scenes.rng.chance(3, 4)).collect();
         }
-        scenes
+        scenes.with_stalls(true)
     }
 
     /// A run of maximum length. Call `interrupt` before planning a scene.
@@ -182,7 +200,9 @@ impl<'m> Scenes<'m> {
             holds: Holds::default(),
             race: Race::default(),
             comeback: None,
+            succession: Succession::default(),
             handover: Handover::default(),
+            stall: Stall::default(),
             stragglers: Stragglers::default(),
             strikes: None,
             last_action: None,
@@ -216,12 +236,14 @@ impl<'m> Scenes<'m> {
         if self.empty >= EMPTY_MAX - RESTYLES {
             self.redraw_style(self.rng.clone());
         }
+        self.consider_ending_stall();
         match self.plot() {
             Plot::Splits => self.plan_split(world, summaries),
             Plot::Stragglers => self.plan_straggling(world, summaries),
             Plot::Races => self.plan_race(world, summaries),
             Plot::Incidents => self.plan_incident(world, summaries),
             Plot::Comebacks => self.plan_comeback(world, summaries),
+            Plot::Successions => self.plan_succession(world, summaries),
         }
     }
 
@@ -241,7 +263,7 @@ impl<'m> Scenes<'m> {
 
 impl Strategy for Scenes<'_> {
     fn next(&mut self, world: &World) -> Option<Step> {
-        if self.steps == 0 && self.plot() == Plot::Comebacks {
+        if self.steps == 0 && matches!(self.plot(), Plot::Comebacks | Plot::Successions) {
             self.handover = Handover::of_new_cluster(self.simulator, world);
         }
         while !self.is_over() {

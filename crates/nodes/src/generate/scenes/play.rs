@@ -14,6 +14,10 @@ impl Scenes<'_> {
         self.watch_stragglers(world);
         self.strike(world);
         while self.steps < self.length {
+            // A step that is already chosen may be impossible after the stall.
+            if self.stall.is_new && !matches!(self.moves.front(), Some(Move::Exactly(_))) {
+                self.plan_stall(world);
+            }
             let planned = self.moves.pop_front()?;
             let is_copied = matches!(planned, Move::Exactly(_));
             let Some(mut step) = self.step_of(world, planned) else { continue };
@@ -59,7 +63,14 @@ impl Scenes<'_> {
             Move::Exactly(step) => Some(step),
             Move::At(kind, node) => self.at(world, kind, node),
             Move::Command(node) => self.command(world, node),
-            Move::Timer => next_timer(&self.simulator, world, self.side, &mut self.rng),
+            Move::Timer => {
+                next_timer(&self.simulator, world, self.side, self.stall.node, &mut self.rng)
+            }
+            Move::StalledTimer => self.stalled_timer(world),
+            Move::EndStall => {
+                self.stall.node = None;
+                None
+            }
             Move::LongTimer(node) => {
                 let weights: SmallVec<[_; 8]> = self
                     .timers(world, node)
@@ -124,12 +135,14 @@ impl Scenes<'_> {
         }
     }
 
-    /// The length of each timer of a node; `None` for one that cannot fire.
-    fn timers(&self, world: &World, node: Id) -> impl Iterator<Item = Option<u32>> {
+    /// The length of each timer of a node; `None` for one that cannot fire, or is held back.
+    pub(super) fn timers(&self, world: &World, node: Id) -> impl Iterator<Item = Option<u32>> {
         let setup = self.simulator.setup;
         let timers = world.hosts[setup.host_index(node)].timers.set.iter();
         timers.map(move |timer| {
-            (world.runs(node) && world.can_fire(setup, node, timer)).then_some(timer.ticks.into())
+            let is_held = timer.ticks == 0 && self.stall.node == Some(node);
+            (!is_held && world.runs(node) && world.can_fire(setup, node, timer))
+                .then_some(timer.ticks.into())
         })
     }
 
@@ -167,7 +180,7 @@ impl Scenes<'_> {
                 *write = Some((Request::Write(clients.next_value()?), node));
                 self.at(world, step::WRITE, node)
             }
-            _ => next_timer(&self.simulator, world, self.side, &mut self.rng),
+            _ => next_timer(&self.simulator, world, self.side, self.stall.node, &mut self.rng),
         }
     }
 
@@ -200,14 +213,15 @@ impl Scenes<'_> {
         Some(Step::Act { node, action: action.name().into(), peer, choice: 0 })
     }
 
-    /// A timer of 0 ticks within the side; in a simulation, usually a tick.
+    /// A timer of 0 ticks within the side, unless it stalls; in a simulation, usually a tick.
     fn pending_work(&mut self, world: &World) -> Option<Step> {
         if world.simulation.is_some() {
             return self.rng.chance(7, 8).then_some(Step::Tick);
         }
         self.side.iter().filter(|&node| world.runs(node)).find_map(|node| {
             let timers = &world.hosts[self.simulator.host_index(node)].timers.set;
-            Some(world.timeout(&self.simulator, node, timers.iter().position(|it| it.ticks == 0)?))
+            let work = timers.iter().position(|it| it.ticks == 0)?;
+            (!self.stalls(node)).then(|| world.timeout(&self.simulator, node, work))
         })
     }
 

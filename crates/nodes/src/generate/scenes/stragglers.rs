@@ -22,7 +22,7 @@ const ELECTION_STEPS_MAX: u32 = 80;
 const LAST_ELECTION_STEPS: u32 = 40;
 
 /// Nodes that poll each other never fall silent, so a scene has at most this many deliveries.
-const FLOW: Move = Move::Flow(24);
+pub(super) const FLOW: Move = Move::Flow(24);
 
 #[derive(Default)]
 pub(super) struct Stragglers {

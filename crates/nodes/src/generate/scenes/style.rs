@@ -22,6 +22,8 @@ pub(in crate::generate) enum Plot {
     Incidents,
     /// See [`super::comebacks`].
     Comebacks,
+    /// See [`super::successions`].
+    Successions,
 }
 
 /// A slow search has too few runs to meet a race by chance. In a fast one, splits find the same bugs sooner.
