@@ -32,6 +32,8 @@ impl Scenes<'_> {
     }
 
     /// Whether the work that this node is about to finish is held back. One node stalls at a time.
+    #[cold]
+    #[inline(never)]
     pub(super) fn stalls(&mut self, node: Id) -> bool {
         if self.stall.node.is_some() || self.stall.left == 0 {
             return self.stall.node == Some(node);
@@ -50,6 +52,7 @@ impl Scenes<'_> {
 
     /// Plans writes and timeouts during a new stall, before the rest of the scene.
     #[cold]
+    #[inline(never)]
     pub(super) fn plan_stall(&mut self, world: &World) {
         self.stall.is_new = false;
         let Some(node) = self.stall.node else { return };
@@ -87,6 +90,8 @@ impl Scenes<'_> {
     }
 
     /// Another timer of the stalled node, whatever its length. It is often the newest, which may be the work's timeout.
+    #[cold]
+    #[inline(never)]
     pub(super) fn stalled_timer(&mut self, world: &World) -> Option<Step> {
         let node = self.stall.node?;
         let timers = self.timers(world, node).enumerate();

@@ -40,6 +40,7 @@ pub(super) struct Elections {
 
 impl Scenes<'_> {
     /// Draws the next scene of a succession.
+    #[inline(never)]
     pub(super) fn plan_succession(&mut self, world: &World, summaries: &Summaries) {
         self.moves.extend(world.shared.down.iter().map(|node| Move::At(step::RESTART, node)));
         let leader = self.leaders(summaries).pop();
