@@ -54,7 +54,7 @@ impl Node for Controller {
         match action {
             "move" if self.isr.contains(&peer) => self.leader = peer,
             "drop" if peer != self.leader && self.isr.len() > 2 => {
-                self.isr.retain(|&it| it != peer)
+                self.isr.retain(|&it| it != peer);
             }
             _ => return,
         }
