@@ -60,8 +60,8 @@ func TestHelloHasTiming(t *testing.T) {
 	model := new(probe).model()
 	model.Latency = 3
 	model.FewCases = true
-	model.Claims = []hw.Claim{hw.SurvivingSlowFollowers}
-	for _, want := range []string{`"latency":3`, `"few_cases":true`, `"surviving-slow-followers"`} {
+	model.Claims = []hw.Claim{hw.SurvivingSlowFollowers, hw.SurvivingGrayFailures}
+	for _, want := range []string{`"latency":3`, `"few_cases":true`, `"surviving-slow-followers"`, `"surviving-gray-failures"`} {
 		expect(t, model, want, `{"op":"hello"}`)
 	}
 }

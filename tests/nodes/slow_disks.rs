@@ -136,7 +136,7 @@ fn timeouts_often_overtake_the_disk_of_any_role() {
         for rule in ["follower-waits", "leader-waits"] {
             let model = without(&model(), rule).unwrap();
             let counts = ["scenes", "stragglers"].map(|it| early_commits(&model, it, seed));
-            // Without stalls, about 1 run in 200 does.
+            // Without slowdowns, about 1 run in 200 does.
             assert!(counts.iter().all(|&it| it >= 6), "{rule}, seed {seed}: {counts:?}");
         }
         assert_eq!(early_commits(&model(), "scenes", seed), 0);

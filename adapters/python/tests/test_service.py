@@ -277,6 +277,9 @@ serve(Echo, "it", claims=["without-reads", "{}"], {})
         ("responsive", 2, "--stress follower-slow,busy", 2, '"surviving-slow-followers"'),
         ("surviving-slow-followers", 2, "--stress recover,follower-slow,busy", 0, "responsive in"),
         ("surviving-slow-followers", 2, "--faults none", 0, "slow followers (add cut"),
+        ("responsive", 2, "--faults none", 0, 'hung disks (claim "surviving-gray-failures")'),
+        ("surviving-gray-failures", 2, "--faults none", 0, "broken links (add cut"),
+        ("surviving-gray-failures", 2, "--faults none", 0, "its node set no timer of 0 ticks"),
     ],
 )
 def test_a_latency_and_slow_followers_are_tested_only_if_declared(

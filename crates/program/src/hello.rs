@@ -175,6 +175,7 @@ pub(crate) enum Claim {
     AnsweringEveryRequest,
     SurvivingOneWayFaults,
     SurvivingSlowFollowers,
+    SurvivingGrayFailures,
     LossesInTurn,
     ClockResets,
 }
@@ -199,6 +200,7 @@ impl Claim {
                 | Self::AnsweringEveryRequest
                 | Self::SurvivingOneWayFaults
                 | Self::SurvivingSlowFollowers
+                | Self::SurvivingGrayFailures
                 | Self::ClockResets
         )
     }

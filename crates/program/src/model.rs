@@ -231,6 +231,7 @@ fn claiming(model: Nodes<Remote>, claim: Claim) -> Nodes<Remote> {
         Claim::AnsweringEveryRequest => model.answering_every_request(),
         Claim::SurvivingOneWayFaults => model.surviving_one_way_faults(),
         Claim::SurvivingSlowFollowers => model.surviving_slow_followers(),
+        Claim::SurvivingGrayFailures => model.surviving_gray_failures(),
         // These must follow the reads, and the list of faults.
         Claim::CommittedReads | Claim::ClockResets => model,
         Claim::TornWrites => model.with_torn_writes(Limit::All, |before, disk| {
@@ -276,6 +277,7 @@ fn wording(calls: &Calls) -> Vec<(&'static str, &'static str)> {
         (Call::ANSWERING_EVERY_REQUEST, r#""answering-every-request""#),
         (Call::SURVIVING_ONE_WAY_FAULTS, r#""surviving-one-way-faults""#),
         (Call::SURVIVING_SLOW_FOLLOWERS, r#""surviving-slow-followers""#),
+        (Call::SURVIVING_GRAY_FAILURES, r#""surviving-gray-failures""#),
         (Call::LATENCY, "`latency`"),
         (Call::VARYING, "the option's `values`"),
         (Call::LOSSES_IN_TURN, r#""losses-in-turn""#),
@@ -290,6 +292,9 @@ fn wording(calls: &Calls) -> Vec<(&'static str, &'static str)> {
         (Call::EXCEPT_EPOCH_ORDER, except("epoch-order")),
         (Call::EXCEPT_CATCH_UP, except("catch-up")),
         (Call::EXCEPT_HW_WITHOUT_WRITES, except("hw-without-writes")),
+        (Call::EXCEPT_BROKEN_LINKS, except("broken-links")),
+        (Call::EXCEPT_DEAF_LEADERS, except("deaf-leaders")),
+        (Call::EXCEPT_HUNG_DISKS, except("hung-disks")),
         (Call::LONGEST_TIMEOUT, "longest_timeout"),
         (Call::RESPONSIVE_WITHIN, "responsive_within"),
         (Call::EXCEPT_FOLLOWER_HW, except("follower-hw")),

@@ -154,7 +154,7 @@ fn recovered<V: View>(
             .with("isr", Fact::Nodes(view.isr()))
             .into());
     }
-    let outside = view.catching_up().without(view.isr());
+    let outside = view.catching_up().without(view.isr()).without(view.learners());
     let differs = |log: &[Entry]| {
         if V::IS_DISTRIBUTED {
             !log.starts_with(target(ledger, view))
@@ -168,6 +168,11 @@ fn recovered<V: View>(
         (
             "replica-stays-out",
             "{ticks} ticks after faults stopped, {outside} is still outside the ISR",
+        )
+    } else if !differing.without(view.isr()).is_empty() {
+        (
+            "logs-stay-different",
+            "{ticks} ticks after faults stopped, {differing} lacks committed entries that the leader {leader} has",
         )
     } else if !differing.is_empty() {
         (

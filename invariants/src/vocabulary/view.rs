@@ -78,6 +78,11 @@ pub trait View {
         self.nodes()
     }
 
+    /// Those of [`View::catching_up`] that need not join the ISR.
+    fn learners(&self) -> NodeSet {
+        NodeSet::EMPTY
+    }
+
     /// In a distributed view, the nodes that have lost entries in a crash.
     fn lossy(&self) -> NodeSet {
         NodeSet::EMPTY

@@ -1,8 +1,10 @@
 //! The laws of `responsive`, on a family of protocols with drawn timers.
 
 mod family;
+mod gray;
 mod latency;
 mod long_timers;
+mod members;
 mod punctuality;
 mod slow_followers;
 

@@ -20,6 +20,7 @@ Claim = Literal[
     "answering-every-request",
     "surviving-one-way-faults",
     "surviving-slow-followers",
+    "surviving-gray-failures",
     "serving-under-load",
     "failing-over",
     "losses-in-turn",

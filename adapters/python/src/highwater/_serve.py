@@ -34,6 +34,7 @@ ADDITIONS = frozenset(
         "answering-every-request",
         "surviving-one-way-faults",
         "surviving-slow-followers",
+        "surviving-gray-failures",
         "serving-under-load",
         "failing-over",
         "clock-resets",

@@ -15,6 +15,7 @@ impl Call {
     pub const ANSWERING_EVERY_REQUEST: Self = Self("`.answering_every_request()`");
     pub const SURVIVING_ONE_WAY_FAULTS: Self = Self("`.surviving_one_way_faults()`");
     pub const SURVIVING_SLOW_FOLLOWERS: Self = Self("`.surviving_slow_followers()`");
+    pub const SURVIVING_GRAY_FAILURES: Self = Self("`.surviving_gray_failures()`");
     pub const LATENCY: Self = Self("`.with_latency(ticks)`");
     pub const VARYING: Self = Self("`.varying(option, values)`");
     pub const LOSSES_IN_TURN: Self = Self("`Fault::LossesInTurn`");
@@ -30,6 +31,9 @@ impl Call {
     pub const EXCEPT_EPOCH_ORDER: Self = Self(".except(\"epoch-order\", reason)");
     pub const EXCEPT_CATCH_UP: Self = Self(".except(\"catch-up\", reason)");
     pub const EXCEPT_HW_WITHOUT_WRITES: Self = Self(".except(\"hw-without-writes\", reason)");
+    pub const EXCEPT_BROKEN_LINKS: Self = Self(".except(\"broken-links\", reason)");
+    pub const EXCEPT_DEAF_LEADERS: Self = Self(".except(\"deaf-leaders\", reason)");
+    pub const EXCEPT_HUNG_DISKS: Self = Self(".except(\"hung-disks\", reason)");
     pub const LONGEST_TIMEOUT: Self = Self(".with_longest_timeout(ticks)");
     pub const RESPONSIVE_WITHIN: Self = Self(".responsive_within(settle, answer)");
     pub const EXCEPT_FOLLOWER_HW: Self = Self(".except(\"follower-hw\", reason)");

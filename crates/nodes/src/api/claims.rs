@@ -42,6 +42,20 @@ impl<N: Node> Nodes<N> {
         self.responsive()
     }
 
+    /// Claims [`Nodes::responsive`], also while a link stays broken or a disk hangs, as long as enough nodes reach each
+    /// other and the controller.
+    ///
+    /// * A link may break in one direction or both. A leader may also hear nobody, or reach only the controller. A node
+    ///   at a broken link need not catch up, or stay in the ISR.
+    /// * At a node with a hung disk, timers of 0 ticks never fire. Its other timers and its messages go on.
+    ///
+    /// [`Nodes::except`] gives up one part: `broken-links`, `deaf-leaders` or `hung-disks`.
+    #[must_use]
+    pub const fn surviving_gray_failures(mut self) -> Self {
+        self.setup.survives_gray_failures = true;
+        self.responsive()
+    }
+
     /// Claims [`Nodes::responsive`] while healthy messages take up to this number of ticks, instead of one.
     ///
     /// # Panics

@@ -37,6 +37,16 @@ impl Members {
         self.voters[0] | self.voters[1]
     }
 
+    /// Whether a change of the voters is under way.
+    pub fn is_joint(self) -> bool {
+        !self.voters[1].is_empty()
+    }
+
+    /// The members that need not join the ISR.
+    pub fn non_voters(self) -> Set<Id> {
+        self.learners - self.voters()
+    }
+
     /// Whether a node must get the log.
     pub fn has(self, node: Id) -> bool {
         self.voters[0].is_empty() || (self.voters() | self.learners).contains(&node)

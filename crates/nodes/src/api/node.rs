@@ -162,6 +162,15 @@ pub trait Node: Sized + 'static {
         let _ = config;
     }
 
+    /// Changes the configuration for `explore --any-network` to one with fewer states. It must keep every run of the
+    /// given one, or the proof would miss bugs. For example, a node may drop a count of its retries, and send at each
+    /// timeout what it would send at any count: the network can lose the rest.
+    ///
+    /// Make the change by a parameter, so that a finding keeps it.
+    fn for_proofs(config: &mut Self::Config) {
+        let _ = config;
+    }
+
     /// The most nodes that may lose power or their disks in one run, by both faults together; with
     /// [`Fault::LossesInTurn`](crate::Fault::LossesInTurn), at a time. It holds beside the limit of each.
     /// Only the replicas' implementation counts.

@@ -148,6 +148,7 @@ impl<N: Node> Nodes<N> {
             answers_every_request: false,
             survives_one_way_faults: false,
             survives_slow_followers: false,
+            survives_gray_failures: false,
             latency: None,
             response_bounds: None,
             sends_snapshots: false,
@@ -372,6 +373,8 @@ impl<N: Node> Nodes<N> {
     /// * `follower-hw`: the first HW that a follower learns in a new epoch may be lower, as in Kafka.
     /// * `fresh-reads`: a read may return an earlier committed prefix, as a consumer's does.
     /// * `controller-epoch`, `broker-epochs`: a model [with fencing](Nodes::with_fencing) lacks this kind of epochs.
+    /// * `broken-links`, `deaf-leaders`, `hung-disks`: the model does not survive these
+    ///   [gray failures](Nodes::surviving_gray_failures). Deaf leaders are a kind of broken links.
     ///
     /// # Panics
     /// If there is no such invariant.

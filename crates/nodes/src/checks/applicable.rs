@@ -73,6 +73,8 @@ pub(crate) fn not_applicable(setup: &Setup) -> Vec<(&'static str, &'static str)>
         let how = r#"saved without these checks; a scenario gets them by "further_epochs": true"#;
         ("further epochs", lasting(format!("{UNCHECKED}{how}")))
     });
+    // Only a search draws gray failures, and it names those that are excepted.
+    let parts = parts.filter(|(name, _)| !Part::GRAY.map(Part::name).contains(name));
     let parts = parts.filter_map(|(name, why)| Some((name, why?)));
     whole.chain(parts).chain(controller).chain(further).collect()
 }

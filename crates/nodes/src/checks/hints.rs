@@ -2,6 +2,7 @@
 
 use crate::api::call::Call;
 use crate::api::log_view::value_in;
+use crate::progress::plan::Event;
 use crate::world::setup::{Part, Setup};
 use crate::{Fault, Id};
 use highwater_engine::recoveries::STORM;
@@ -57,6 +58,18 @@ pub(crate) fn hint(setup: &Setup, evidence: &Evidence) -> Option<String> {
                  crashes.",
                 Call::IS_RECOVERING
             )
+        }
+        kind if setup.survives_gray_failures
+            && ["request-", "retries-", "healthy-replica-"]
+                .iter()
+                .any(|it| kind.starts_with(it)) =>
+        {
+            let call = match setup.stress.case()?.events().find_map(Event::gray_part)? {
+                Part::HungDisks => Call::EXCEPT_HUNG_DISKS,
+                Part::DeafLeaders => Call::EXCEPT_DEAF_LEADERS,
+                _ => Call::EXCEPT_BROKEN_LINKS,
+            };
+            format!("If your protocol need not survive this fault, declare `{call}`.")
         }
         _ => return None,
     })

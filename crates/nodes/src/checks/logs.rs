@@ -282,6 +282,11 @@ impl View for Logs {
             .collect()
     }
 
+    fn learners(&self) -> NodeSet {
+        let members = final_members(self.replicas.iter().map(|replica| &replica.log));
+        members.non_voters().iter().map(NodeId::from).collect()
+    }
+
     fn catch_up_target(&self) -> usize {
         self.target
     }

@@ -15,6 +15,7 @@ mod own;
 mod situations;
 mod snapshots;
 pub(crate) mod state_machine;
+mod unjudged;
 mod weak;
 
 pub(crate) use applicable::{named, not_applicable, properties};
@@ -22,7 +23,7 @@ pub(crate) use hints::hint;
 pub(crate) use names::NodeNames;
 pub(crate) use own::FREE;
 pub(crate) use situations::{
-    SITUATIONS, counter_of, situation_bits, situations, situations_of_proofs,
+    OPEN_CHANGE, SITUATIONS, counter_of, situation_bits, situations, situations_of_proofs,
 };
 
 use crate::api::call::Call;
@@ -43,6 +44,7 @@ use linearizability::Linearizability;
 use log_watch::LogWatch;
 use own::{COMMITTED_VALUES, LINEARIZABLE};
 use situations::Situations;
+use unjudged::Unjudged;
 
 /// The kind of a violation that a program has found itself.
 pub(crate) const REPORTED: &str = "reported";
@@ -68,9 +70,10 @@ pub(crate) struct Checks {
     /// The selected invariants, without those that a program has reported as violated.
     selection: Selection,
     situations: Option<Box<Situations>>,
+    pub unjudged: Unjudged,
 }
 
-clone_in_place!(Checks: copied {} cloned { log, clients, commits, checks_recovery, selection, situations });
+clone_in_place!(Checks: copied {} cloned { log, clients, commits, checks_recovery, selection, situations, unjudged });
 
 impl Checks {
     pub fn new(
@@ -90,7 +93,9 @@ impl Checks {
         let checks_recovery = selection.contains(RECOVERY);
         let situations = (simulator.counted_situations != 0)
             .then(|| Box::new(Situations::new(log.as_deref().map(LogWatch::logs))));
-        let mut checks = Self { log, clients, commits, checks_recovery, selection, situations };
+        let unjudged = Unjudged::default();
+        let mut checks =
+            Self { log, clients, commits, checks_recovery, selection, situations, unjudged };
         checks.check_commits(simulator, findings);
         checks
     }
@@ -256,6 +261,9 @@ impl Checks {
             if self.checks_recovery {
                 situations.note_verdict(recovered);
             }
+        }
+        if self.checks_recovery {
+            self.unjudged = Unjudged::of(recovered);
         }
         if recovered.unjudged() == Some(Reason::SuspectedStall) {
             self.give_up_recovery(findings);

@@ -27,8 +27,8 @@ impl<'m> GuidedRun<'m> {
     pub fn new(simulator: Simulator<'m>, options: &'m SequenceOptions, script: Script) -> Self {
         Self {
             script,
-            // Stalls delay the long chains of faults that these runs find, but a program has too few other runs.
-            scenes: Scenes::idle(simulator, options).with_stalls(simulator.is_hosted),
+            // Slowdowns delay the long chains of faults that these runs find, but a program has too few other runs.
+            scenes: Scenes::idle(simulator, options).with_slowdowns(simulator.is_hosted),
             coverage: Coverage::new(simulator),
             segments: 0,
             begun: 0,

@@ -46,18 +46,18 @@ pub(super) fn vary(setup: &Setup, world: &World, mut step: Step, rng: &mut Dice)
 }
 
 /// The next timer of these nodes by a true clock. Each may be late by half its length, as timers of elections are.
-/// The timers of 0 ticks of a `stalled` node do not fire.
+/// The timers of 0 ticks of a `slow` node do not fire.
 pub(super) fn next_timer(
     setup: &Setup,
     world: &World,
     nodes: Set<Id>,
-    stalled: Option<Id>,
+    slow: Option<Id>,
     rng: &mut Dice,
 ) -> Option<Step> {
     let mut next = None;
     for node in nodes.iter().filter(|&node| world.runs(node)) {
         for (index, timer) in world.hosts[setup.host_index(node)].timers.set.iter().enumerate() {
-            if timer.ticks == 0 && stalled == Some(node) || !world.can_fire(setup, node, timer) {
+            if timer.ticks == 0 && slow == Some(node) || !world.can_fire(setup, node, timer) {
                 continue;
             }
             let due = timer.due + u64::from(rng.below(1 + u32::from(timer.ticks) / 2));
@@ -66,7 +66,7 @@ pub(super) fn next_timer(
     }
     // With clocks, a timer of another node may have to fire first.
     if next.is_none() && world.shared.clocks.is_some() && nodes != setup.all() {
-        return next_timer(setup, world, setup.all(), stalled, rng);
+        return next_timer(setup, world, setup.all(), slow, rng);
     }
     next.map(|(_, node, index)| world.timeout(setup, node, index))
 }

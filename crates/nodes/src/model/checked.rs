@@ -302,7 +302,7 @@ impl<N: Node> Checked for Nodes<N> {
             phases[1] = "replicas catch up; then clients try a read and a write, until the cluster has recovered or time is up";
         }
         if self.setup.stress.keeps_faults() {
-            phases[0] = "nodes and links stay as they are";
+            phases[0] = "faults stay as far as enough nodes are left, and a node at a cut link is cut off from all others";
         }
         phases[1] = self.setup.stress.phase_in_words().unwrap_or(phases[1]);
         let counted = checks::situations(self.simulator());
@@ -363,6 +363,7 @@ impl<N: Node> Checked for Nodes<N> {
         if let Some(ledger) = ghost.checks.ledger() {
             losses::report(ledger, &NodeNames(&self.setup), notices);
         }
+        ghost.checks.unjudged.report(&self.setup, notices);
     }
 
     fn identify_ghost(&self, ghost: &Ghost<N>, words: &mut Words) {

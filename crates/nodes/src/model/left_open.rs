@@ -109,6 +109,17 @@ pub(crate) fn left_open(
     if simulator.survives_slow_followers && !faults.has(Fault::Cut) {
         open.push(("slow followers".into(), "add cut to --faults".into()));
     }
+    if simulator.survives(Part::BrokenLinks) && !faults.has(Fault::Cut) {
+        open.push(("broken links".into(), "add cut to --faults".into()));
+    }
+    for part in Part::GRAY {
+        let reason = simulator.excepted_parts[part as usize];
+        open.extend(reason.map(|why| (part.name().into(), format!("excepted: {why}"))));
+    }
+    if simulator.is_responsive && !simulator.survives_gray_failures && nodes > 1 {
+        let remedy = format!("claim {}", Call::SURVIVING_GRAY_FAILURES);
+        open.push(("broken links, hung disks".into(), simulator.translated(remedy)));
+    }
     if may_have_further_epochs(simulator) {
         let remedy = format!("if there are any, declare them by {}", Call::WITH_FENCING);
         open.push(("controller and broker epochs".into(), simulator.translated(remedy)));

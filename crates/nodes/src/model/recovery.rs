@@ -1,7 +1,7 @@
 //! Plays a recovery under the checks.
 
-use crate::checks::counter_of;
 use crate::checks::ghost::Ghost;
+use crate::checks::{OPEN_CHANGE, counter_of};
 use crate::progress::plan::Stress;
 use crate::progress::report::remedy;
 use crate::progress::{self, Executor, Halt, Reason, Recovered};
@@ -75,7 +75,7 @@ impl<'p, N: Node> Checking<'p, N> {
         self.known = known;
         match progress::recover(self.model.simulator(), &mut self) {
             Ok(recovered) => {
-                self.note_remedy(&recovered);
+                self.note_remedies(&recovered);
                 self.ghost.checks.end_recovery(&recovered, self.findings);
                 None
             }
@@ -91,8 +91,11 @@ impl<'p, N: Node> Checking<'p, N> {
         }
     }
 
-    /// Only a run shows which timer is too long for a load, because a role or a write may set it.
-    fn note_remedy(&self, recovered: &Recovered) {
+    fn note_remedies(&self, recovered: &Recovered) {
+        if recovered.has_open_change {
+            watch::note_remedy(OPEN_CHANGE, remedy::of_open_change(&self.model.setup));
+        }
+        // Only a run shows which timer is too long for a load, because a role or a write may set it.
         if let Some(reason @ (Reason::LongWindow | Reason::LongLoad | Reason::SuspectedStall)) =
             recovered.unjudged()
             && let Some(timeout) = recovered.timeout

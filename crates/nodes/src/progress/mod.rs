@@ -28,7 +28,7 @@ pub(crate) use judge::{Bounds, Reason, Recovered, Stall, Verdict};
 
 use crate::world::Simulator;
 use driver::{Driver, Outage};
-use judge::{given_up, stuck};
+use judge::{changes_voters, given_up, stuck};
 use scripts::Recovery;
 
 /// Plays the recovery of a run, with its stress.
@@ -60,9 +60,18 @@ fn play(driver: &mut Driver<'_>) -> Result<Recovered, Halt> {
         target: recovery.target,
         is_beyond_limits: !service.is_complete() && world.exceeds_limits(simulator),
         had_too_few_fit: recovery.had_too_few_fit,
+        has_open_change: !matches!(verdict, Verdict::Violated(_)) && has_open_change(driver),
         stress: simulator.stress,
         timeout: recovery.timeout,
         outage,
         verdict: Some(verdict),
     })
+}
+
+/// Whether a change of the voters is under way, and outlasts some timeouts. Recovery itself does not wait for it.
+fn has_open_change(driver: &Driver<'_>) -> bool {
+    let ends = |copy: &mut Driver<'_>| {
+        case::await_change(copy, true, |simulator, world| Some(changes_voters(simulator, world)))
+    };
+    changes_voters(driver.simulator, driver.world()) && driver.dry_run(ends) != Some(true)
 }

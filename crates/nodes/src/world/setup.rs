@@ -91,6 +91,7 @@ pub(crate) struct Setup {
     pub answers_every_request: bool,
     pub survives_one_way_faults: bool,
     pub survives_slow_followers: bool,
+    pub survives_gray_failures: bool,
     /// [`Nodes::with_latency`](crate::Nodes::with_latency).
     pub latency: Option<u16>,
     /// The ticks to settle and for an answer, if the model states them.
@@ -167,18 +168,32 @@ pub(crate) enum Part {
     /// Of `stale-epoch-rejection`, in a model with further epochs.
     ControllerEpoch,
     BrokerEpochs,
+    /// Of the claim of gray failures.
+    BrokenLinks,
+    HungDisks,
+    /// Of `broken-links`: the controller hears a leader that does not hear the controller, or hears no replica.
+    DeafLeaders,
 }
 
 impl Part {
     /// The names in `except` and in reports.
-    pub const NAMES: [&'static str; 6] = [
+    pub const NAMES: [&'static str; 9] = [
         "catch-up",
         "follower-hw",
         "fresh-reads",
         "hw-without-writes",
         "controller-epoch",
         "broker-epochs",
+        "broken-links",
+        "hung-disks",
+        "deaf-leaders",
     ];
+
+    pub const GRAY: [Self; 3] = [Self::BrokenLinks, Self::HungDisks, Self::DeafLeaders];
+
+    pub const fn name(self) -> &'static str {
+        Self::NAMES[self as usize]
+    }
 }
 
 /// A type of nodes.
@@ -223,6 +238,20 @@ impl Setup {
     /// Whether a case can have a slow follower. Its baseline run cuts that follower off.
     pub fn has_slow_followers(&self) -> bool {
         self.survives_slow_followers && self.faults.has(Fault::Cut)
+    }
+
+    /// Whether the model claims this part of the gray failures.
+    pub const fn survives(&self, part: Part) -> bool {
+        self.survives_gray_failures && self.exception_of(part).is_none()
+    }
+
+    /// The excepted part that includes this part of the gray failures, if there is one.
+    pub const fn exception_of(&self, part: Part) -> Option<Part> {
+        match part {
+            _ if !self.checks(part) => Some(part),
+            Part::DeafLeaders => self.exception_of(Part::BrokenLinks),
+            _ => None,
+        }
     }
 
     pub const fn must_catch_up(&self) -> bool {

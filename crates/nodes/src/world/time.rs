@@ -21,8 +21,10 @@ impl World {
     /// The time that may pass before some timer must fire. A late timer amounts to a pause of its node, so there is no
     /// limit if the model survives unlimited pauses.
     fn slack(&self, setup: &Setup) -> u64 {
-        let is_punctual = setup.faults.limit(Fault::Pause) != Limit::All;
-        let running = setup.ids().filter(|&node| is_punctual && self.runs(node));
+        if setup.faults.limit(Fault::Pause) == Limit::All {
+            return u64::MAX;
+        }
+        let running = setup.ids().filter(|&node| self.runs(node));
         let waits = running.flat_map(|node| {
             let timers = self.hosts[setup.host_index(node)].timers.set.iter();
             timers.filter(|timer| timer.ticks > 0).map(move |timer| self.until(node, timer))
@@ -49,14 +51,17 @@ impl World {
         is_due.then_some(until)
     }
 
-    /// The time until the next timer of a running node is due, in the unit of clocks.
-    pub fn time_until_timer(&self, setup: &Setup) -> u64 {
+    /// The time until the next timer of a running node is due, in the unit of clocks. At the nodes that are
+    /// `hung`, timers of 0 ticks do not count.
+    pub fn time_until_timer(&self, setup: &Setup, hung: Set<Id>) -> u64 {
         let until = |node, timer: &Timer| match self.shared.clocks {
             Some(_) => self.until(node, timer),
             None => timer.due.saturating_sub(self.shared.now) * TICK,
         };
         let waits = setup.ids().filter(|&node| self.runs(node)).flat_map(|node| {
-            self.hosts[setup.host_index(node)].timers.set.iter().map(move |it| until(node, it))
+            let timers = self.hosts[setup.host_index(node)].timers.set.iter();
+            let firing = timers.filter(move |it| it.ticks > 0 || !hung.contains(&node));
+            firing.map(move |it| until(node, it))
         });
         waits.min().unwrap_or(u64::MAX)
     }

@@ -52,7 +52,7 @@ function stretchesOf(points, end) {
 /** A restart takes no tick, but must be seen. */
 const extentOf = ({ x }, { from, to }) => ({ x: x(from), width: Math.max(3, x(to) - x(from)) });
 
-/** A row for the roles of each node, and one for its faults. */
+/** A row for the roles of each node, one for its faults, and those of broken links. */
 function rolePanel(frame) {
   const { plot, actors, right } = frame;
   const shapes = [];
@@ -69,7 +69,28 @@ function rolePanel(frame) {
     });
     y += Math.max(1, rows.length) * PLOT.band;
   });
+  for (const row of linkRows(frame)) {
+    const name = svg('text', { class: 'tick', x: PLOT.left - 6, y: y + 11 }, 'links');
+    const bands = row.map((stretch) => band(frame, 'links', stretch, y));
+    shapes.push(svg('g', { class: 'link' }, name, path('boundary', `M${PLOT.left},${y + 7} H${right}`), bands));
+    y += PLOT.band;
+  }
   return y > 0 && { title: 'Roles and faults', height: y, shapes };
+}
+
+/** The times of broken links. Those that break together share a row. */
+function linkRows({ plot, actors }) {
+  const rows = new Map();
+  for (const { from, to, is_broken: isBroken } of plot.links ?? []) {
+    const row = rows.get(String(isBroken)) ?? { isBroken, names: [] };
+    row.names.push(`${actors[from]} → ${actors[to]}`);
+    rows.set(String(isBroken), row);
+  }
+  return [...rows.values()].map(({ isBroken, names }) =>
+    stretchesOf(isBroken, plot.ticks)
+      .filter(({ value }) => value)
+      .map((stretch) => ({ ...stretch, kind: 'fault', words: `broken: ${names.join(', ')}` })),
+  );
 }
 
 function band(frame, name, stretch, y) {

@@ -2,12 +2,14 @@
 
 mod table;
 
-pub(crate) use table::{SITUATIONS, counter_of, situation_bits, situations, situations_of_proofs};
+pub(crate) use table::{
+    OPEN_CHANGE, SITUATIONS, counter_of, situation_bits, situations, situations_of_proofs,
+};
 
 use crate::api::faults::Attribute;
 use crate::checks::logs::Logs;
 use crate::generate::summary::{NodeSummary, Summaries};
-use crate::progress::plan::{Stress, Workload};
+use crate::progress::plan::{NodeFault, Stress, Workload};
 use crate::progress::{Recovered, Verdict};
 use crate::world::setup::Setup;
 use crate::world::{Effects, Simulator, World};
@@ -91,6 +93,7 @@ impl Situations {
         self.reach(Situation::UnjudgedService, is_exempt);
         self.reach(Situation::UnjudgedCatchUp, !recovered.given_up.is_empty());
         self.reach(Situation::UnjudgedWhileDown, recovered.had_too_few_fit);
+        self.reach(Situation::OpenChange, recovered.has_open_change);
     }
 
     /// Counts a stress once: as a test of its claims, or under its reason.
@@ -109,6 +112,12 @@ impl Situations {
                     self.reach(Situation::ServedWithLatency, case.latency().ticks > 1);
                     self.reach(Situation::ServedInOutage, !recovered.outage.is_none());
                     self.reach(Situation::ServedOneWay, !recovered.outage.one_way().is_empty());
+                    for (_, fault) in recovered.outage.each() {
+                        let is_link = matches!(fault, NodeFault::BrokenLink(..));
+                        self.reach(Situation::ServedDespiteLink, is_link);
+                        self.reach(Situation::ServedDespiteDeafness, fault.hears_no_replica());
+                        self.reach(Situation::ServedDespiteDisk, fault == NodeFault::HungDisk);
+                    }
                 }
             }
         }

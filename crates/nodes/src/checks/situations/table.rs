@@ -28,6 +28,9 @@ macro_rules! situations {
     };
 }
 
+/// The counter of the runs that end in the middle of a change of the voters.
+pub(crate) const OPEN_CHANGE: &str = "not_judged.a change of voters that had not ended";
+
 situations! {
     // These come first, because a check is untested without them, and a report names only the first few.
     StaleControllerEpoch: "situations.a message with a stale controller epoch arrives",
@@ -117,7 +120,7 @@ situations! {
     RestartedJoins: "situations.a restarted node joins the ISR",
         |model| model.log.is_some() && model.controller.is_some();
     OneWayLeader: "not_judged.the success of requests, because a node with a one-way fault may lead",
-        |model| model.survives_one_way_faults;
+        |model| model.survives_one_way_faults || !model.checks(Part::DeafLeaders);
     Damaged: "not_judged.a damaged node, because some node was absent",
         |model| model.is_responsive;
     NotRecovered: "not_judged.a case, because the recovery among its events did not end",
@@ -134,6 +137,16 @@ situations! {
         |model| model.survives_slow_followers;
     SuspectedStall: "not_judged.a likely stall under load; to see it, shorten the timers or state a shorter longest timeout",
         |model| model.is_responsive || model.serves_under_load;
+    ServedDespiteLink: "situations.clients are served despite a broken link",
+        |model| model.survives(Part::BrokenLinks);
+    ServedDespiteDeafness: "situations.clients are served despite a deaf leader",
+        |model| model.survives(Part::DeafLeaders);
+    ServedDespiteDisk: "situations.clients are served despite a hung disk",
+        |model| model.survives(Part::HungDisks);
+    IdleDisk: "not_judged.a hung disk, because its node set no timer of 0 ticks",
+        |model| model.is_responsive && model.checks(Part::HungDisks);
+    OpenChange: OPEN_CHANGE,
+        |model| model.log.is_some();
 }
 
 /// The bit of a situation that shows how far a proof reaches. Searches do not count it.
@@ -159,6 +172,7 @@ impl From<Reason> for Situation {
             Reason::NotCompared => Self::NotCompared,
             Reason::Damaged => Self::Damaged,
             Reason::NotRecovered => Self::NotRecovered,
+            Reason::IdleDisk => Self::IdleDisk,
             Reason::Backlog => Self::Backlog,
             Reason::Saturated => Self::Saturated,
             Reason::LongWindow => Self::LongWindow,

@@ -6,7 +6,7 @@
 //!
 //! A run's [`style`] has a plot: [`splits`], [`stragglers`], [`races`], [`incidents`], [`comebacks`] or
 //! [`successions`]. That draws each scene as a list of moves, and [`play`] turns those into steps. Some runs add
-//! [`strikes`] or [`stalls`].
+//! [`strikes`] or [`slowdowns`].
 
 mod comebacks;
 mod handover;
@@ -14,8 +14,8 @@ mod holds;
 mod incidents;
 mod play;
 mod races;
+mod slowdowns;
 mod splits;
-mod stalls;
 mod stragglers;
 mod strikes;
 mod style;
@@ -37,8 +37,8 @@ use highwater_engine::sim::MessageId;
 use highwater_invariants::{LeaderEpoch, MAX_NODES};
 use holds::Holds;
 use races::Race;
+use slowdowns::Slowdown;
 use smallvec::SmallVec;
-use stalls::Stall;
 use std::collections::VecDeque;
 use stragglers::Stragglers;
 use strikes::Strikes;
@@ -73,10 +73,10 @@ enum Move {
     LongTimer(Id),
     /// Its shortest timer fires: such timers send heartbeats and retries.
     ShortTimer(Id),
-    /// The stalled node has a timeout.
-    StalledTimer,
+    /// The slow node has a timeout.
+    TimerOfSlowNode,
     /// Its work in progress may finish.
-    EndStall,
+    EndSlowdown,
     /// These nodes are the side from here on.
     Side(Set<Id>),
     /// The side exchanges messages until one of its nodes leads in an epoch after `epoch`.
@@ -112,7 +112,7 @@ pub(super) struct Scenes<'m> {
     comeback: Option<Comeback>,
     succession: Succession,
     handover: Handover,
-    stall: Stall,
+    slowdown: Slowdown,
     stragglers: Stragglers,
     strikes: Option<Box<Strikes>>,
     last_action: Option<Action>,
@@ -179,7 +179,7 @@ impl<'m> Scenes<'m> {
             });
             scenes.moves = ends.filter(|_| scenes.rng.chance(3, 4)).collect();
         }
-        scenes.with_stalls(true)
+        scenes.with_slowdowns(true)
     }
 
     /// A run of maximum length. Call `interrupt` before planning a scene.
@@ -202,7 +202,7 @@ impl<'m> Scenes<'m> {
             comeback: None,
             succession: Succession::default(),
             handover: Handover::default(),
-            stall: Stall::default(),
+            slowdown: Slowdown::default(),
             stragglers: Stragglers::default(),
             strikes: None,
             last_action: None,
@@ -236,7 +236,7 @@ impl<'m> Scenes<'m> {
         if self.empty >= EMPTY_MAX - RESTYLES {
             self.redraw_style(self.rng.clone());
         }
-        self.consider_ending_stall();
+        self.consider_ending_slowdown();
         match self.plot() {
             Plot::Splits => self.plan_split(world, summaries),
             Plot::Stragglers => self.plan_straggling(world, summaries),

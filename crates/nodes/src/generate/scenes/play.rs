@@ -14,9 +14,9 @@ impl Scenes<'_> {
         self.watch_stragglers(world);
         self.strike(world);
         while self.steps < self.length {
-            // A step that is already chosen may be impossible after the stall.
-            if self.stall.is_new && !matches!(self.moves.front(), Some(Move::Exactly(_))) {
-                self.plan_stall(world);
+            // A step that is already chosen may be impossible after the slowdown.
+            if self.slowdown.is_new && !matches!(self.moves.front(), Some(Move::Exactly(_))) {
+                self.plan_slowdown(world);
             }
             let planned = self.moves.pop_front()?;
             let is_copied = matches!(planned, Move::Exactly(_));
@@ -64,11 +64,11 @@ impl Scenes<'_> {
             Move::At(kind, node) => self.at(world, kind, node),
             Move::Command(node) => self.command(world, node),
             Move::Timer => {
-                next_timer(&self.simulator, world, self.side, self.stall.node, &mut self.rng)
+                next_timer(&self.simulator, world, self.side, self.slowdown.node, &mut self.rng)
             }
-            Move::StalledTimer => self.stalled_timer(world),
-            Move::EndStall => {
-                self.stall.node = None;
+            Move::TimerOfSlowNode => self.timer_of_slow_node(world),
+            Move::EndSlowdown => {
+                self.slowdown.node = None;
                 None
             }
             Move::LongTimer(node) => {
@@ -140,7 +140,7 @@ impl Scenes<'_> {
         let setup = self.simulator.setup;
         let timers = world.hosts[setup.host_index(node)].timers.set.iter();
         timers.map(move |timer| {
-            let is_held = timer.ticks == 0 && self.stall.node == Some(node);
+            let is_held = timer.ticks == 0 && self.slowdown.node == Some(node);
             (!is_held && world.runs(node) && world.can_fire(setup, node, timer))
                 .then_some(timer.ticks.into())
         })
@@ -180,7 +180,7 @@ impl Scenes<'_> {
                 *write = Some((Request::Write(clients.next_value()?), node));
                 self.at(world, step::WRITE, node)
             }
-            _ => next_timer(&self.simulator, world, self.side, self.stall.node, &mut self.rng),
+            _ => next_timer(&self.simulator, world, self.side, self.slowdown.node, &mut self.rng),
         }
     }
 
@@ -213,7 +213,7 @@ impl Scenes<'_> {
         Some(Step::Act { node, action: action.name().into(), peer, choice: 0 })
     }
 
-    /// A timer of 0 ticks within the side, unless it stalls; in a simulation, usually a tick.
+    /// A timer of 0 ticks within the side, unless it is held back; in a simulation, usually a tick.
     fn pending_work(&mut self, world: &World) -> Option<Step> {
         if world.simulation.is_some() {
             return self.rng.chance(7, 8).then_some(Step::Tick);
@@ -221,7 +221,7 @@ impl Scenes<'_> {
         self.side.iter().filter(|&node| world.runs(node)).find_map(|node| {
             let timers = &world.hosts[self.simulator.host_index(node)].timers.set;
             let work = timers.iter().position(|it| it.ticks == 0)?;
-            (!self.stalls(node)).then(|| world.timeout(&self.simulator, node, work))
+            (!self.holds_work(node)).then(|| world.timeout(&self.simulator, node, work))
         })
     }
 

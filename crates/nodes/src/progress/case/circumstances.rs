@@ -5,7 +5,9 @@ use crate::Id;
 use crate::progress::Halt;
 use crate::progress::driver::{Driver, Snapshot, impaired};
 use crate::progress::judge::{Candidate, Circumstances, Replicas, Voters, roles};
+use crate::progress::plan::NodeFault;
 use crate::progress::scripts::Recovery;
+use crate::world::setup::Part;
 use crate::world::{Simulator, World};
 use highwater_engine::collections::Set;
 
@@ -72,7 +74,10 @@ fn find_candidate(driver: &Driver<'_>) -> Candidate {
     let simulator = driver.simulator;
     let world = driver.world();
     let out = driver.outage().nodes() | impaired(simulator, world);
-    let one_way = driver.outage().one_way();
+    let mut one_way = driver.outage().one_way();
+    if !simulator.checks(Part::DeafLeaders) {
+        one_way.extend(driver.outage().with(NodeFault::deafens));
+    }
     let slow = driver.outage().slow();
     let assignment = world.assignment(simulator);
     let leader = match assignment {

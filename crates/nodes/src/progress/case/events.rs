@@ -1,7 +1,7 @@
 //! The events of a case, before its clients come.
 
 use super::circumstances::is_whole;
-use super::victims::{can_spare, draw_victim};
+use super::victims::{can_spare, draw_link, draw_victim};
 use crate::Id;
 use crate::progress::driver::{Driver, RequestKind, Snapshot};
 use crate::progress::judge::roles;
@@ -60,18 +60,35 @@ pub(super) fn play(
             }
             Event::Election => _ = await_change(driver, true, leader_with_epoch)?,
             Event::Hit(target, fault) => {
-                let Some(victim) = draw_victim(driver, target, fault) else { continue };
-                let is_loss =
-                    matches!(fault, NodeFault::Down | NodeFault::Paused | NodeFault::CutOff);
-                whole = (is_loss && is_whole(driver)).then(|| Box::new(driver.snapshot()));
-                driver.inject(victim, fault)?;
+                if let Some(victim) = draw_victim(driver, target, fault) {
+                    whole = hit(driver, victim, fault)?;
+                }
+            }
+            Event::Cut(link) => {
+                if let Some((victim, fault)) = draw_link(driver, link) {
+                    whole = hit(driver, victim, fault)?;
+                }
             }
         }
     }
     Ok(Prelude::Ready(whole))
 }
 
-/// Lets the faults of the run last, as far as enough nodes are left, and ends the others.
+/// Returns the moment before the fault, if a whole cluster loses a node by it.
+fn hit(driver: &mut Driver<'_>, node: Id, fault: NodeFault) -> Result<Option<Box<Snapshot>>, Halt> {
+    let is_loss =
+        matches!(fault, NodeFault::Down | NodeFault::Paused | NodeFault::CutOff) || fault.is_gray();
+    let whole = (is_loss && is_whole(driver)).then(|| Box::new(driver.snapshot()));
+    driver.inject(node, fault)?;
+    // Nobody notices an idle disk that hangs, so the time to settle would pass unused.
+    if fault == NodeFault::HungDisk {
+        ask_leader(driver, RequestKind::WRITE)?;
+    }
+    Ok(whole)
+}
+
+/// Lets the faults of the run last, as far as enough nodes are left, and ends the others. A node at a cut link is cut
+/// off, since only a model that survives gray failures must serve beside a broken link.
 fn keep_faults(driver: &mut Driver<'_>) -> Result<(), Halt> {
     let simulator = driver.simulator;
     let shared = &driver.world().shared;
@@ -118,7 +135,7 @@ fn leader_with_epoch(simulator: Simulator<'_>, world: &World) -> Option<impl Par
 }
 
 /// Waits for three timeouts, or until `observe` shows something new. Returns whether it has.
-pub(super) fn await_change<T: PartialEq>(
+pub(in crate::progress) fn await_change<T: PartialEq>(
     driver: &mut Driver<'_>,
     has_jitter: bool,
     observe: fn(Simulator<'_>, &World) -> Option<T>,

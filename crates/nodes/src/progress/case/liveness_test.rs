@@ -1,5 +1,6 @@
 //! The time after the last fault: it lets ticks pass, and shows the healthy nodes to the judge.
 
+use super::gray::Duties;
 use super::{circumstances, forecast};
 use crate::api::log_view::final_members;
 use crate::progress::driver::{Driver, RequestKind, Snapshot, Timeout};
@@ -271,13 +272,16 @@ impl<'t, 'r> LivenessTest<'t, 'r> {
 
         let world = driver.world();
         history.given_up.extend(given_up(world));
-        let out = driver.outage().nodes() | given_up(world);
+        let duties = Duties::of(driver);
+        let out = duties.exempt | given_up(world);
+        let tried = duties.tried - duties.silent(driver, healthy.bounds.answer);
+        let unasked = (duties.exempt - tried) | given_up(world);
         let logs = Id::all(simulator.nodes).filter_map(|it| Some((it, world.log(simulator, it)?)));
         let logs: Vec<_> = logs.collect();
         let members = final_members(logs.iter().map(|(_, log)| log));
         let leads = |node| logs.iter().any(|(it, log)| *it == node && log.leads);
         let serves =
-            |&it: &Id| !out.contains(&it) && world.runs(it) && (members.has(it) || leads(it));
+            |&it: &Id| !unasked.contains(&it) && world.runs(it) && (members.has(it) || leads(it));
         healthy.serving = Id::all(simulator.nodes).filter(serves).collect();
         healthy.replicas = Replicas::among(simulator, logs.into_iter()).without(out);
 
@@ -320,7 +324,8 @@ impl<'t, 'r> LivenessTest<'t, 'r> {
         }
         let require = |test: &mut Self| {
             let mut taken = test.driver.world().shared.clients.taken();
-            let open = taken.find(|(_, node)| test.healthy.serving.contains(node));
+            let answering = test.healthy.serving - Duties::of(test.driver).tried;
+            let open = taken.find(|(_, node)| answering.contains(node));
             open.map_or(Ok(()), |(request, node)| Err(Failure::Forgotten(request, node)))
         };
         self.await_that(require, |test| test.driver.world().shared.clients.taken().count())

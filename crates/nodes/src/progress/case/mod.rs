@@ -4,19 +4,21 @@ mod baseline;
 mod circumstances;
 mod events;
 mod forecast;
+mod gray;
 mod liveness_test;
 mod load;
 mod sequential;
 mod sustained;
 mod victims;
 
+pub(super) use events::await_change;
 pub(super) use forecast::tick_at_which_wait_ends;
 pub(super) use victims::draw_victim;
 
 use super::driver::{Driver, Outage};
 use super::judge::Wait;
 use super::scripts::Recovery;
-use super::{Halt, Stall, Verdict};
+use super::{Halt, Reason, Stall, Verdict};
 use crate::progress::plan::{Case, Event, Workload};
 use events::Prelude;
 use liveness_test::LivenessTest;
@@ -49,12 +51,15 @@ pub(super) fn play(
     })?;
     recovery.timeout = Some(test.longest_timeout);
     let verdict = match verdict {
+        Verdict::Held if !outage.hung().is_empty() && !test.driver.has_hung() => {
+            Verdict::NotJudged(Reason::IdleDisk)
+        }
         Verdict::Held => Verdict::Held,
         Verdict::NotJudged(reason) => Verdict::NotJudged(reason),
         Verdict::Violated(failure) => {
             let bounds = test.healthy.bounds;
             let outage = driver.outage();
-            let wait = Wait::of(driver.simulator, driver.world(), outage.nodes());
+            let wait = Wait::in_outage(driver.simulator, driver.world(), outage);
             let latency = case.latency();
             let stall = Stall::Unresponsive { failure, outage, latency, workload, bounds, wait };
             recovery.ticks = driver.now();

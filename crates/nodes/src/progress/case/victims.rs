@@ -3,7 +3,7 @@
 use crate::Id;
 use crate::progress::driver::Driver;
 use crate::progress::judge::Voters;
-use crate::progress::plan::{NodeFault, Target};
+use crate::progress::plan::{Link, NodeFault, Target};
 use highwater_engine::collections::Set;
 
 /// Whether one more node may fail.
@@ -21,15 +21,9 @@ pub(in crate::progress) fn draw_victim(
     fault: NodeFault,
 ) -> Option<Id> {
     let simulator = driver.simulator;
-    let leader = driver.leader();
-    let candidates: Set<Id> = match target {
-        Target::Controller => [Id::CONTROLLER].into(),
-        Target::Leader => [leader].into(),
-        Target::Follower | Target::OtherFollower => Voters::observe(driver).all() - [leader].into(),
-    };
-    let mut all: Vec<_> = (candidates - driver.outage().nodes()).into_iter().collect();
+    let mut all: Vec<_> = healthy_in_role(driver, target).into_iter().collect();
     all.retain(|&node| {
-        driver.world().may_hit(simulator, fault.kind(), node).is_ok()
+        fault.kind().is_none_or(|kind| driver.world().may_hit(simulator, kind, node).is_ok())
             && (fault == NodeFault::Restarts || can_spare(driver, node))
     });
     if all.is_empty() {
@@ -37,4 +31,23 @@ pub(in crate::progress) fn draw_victim(
     }
     let shift = usize::from(target == Target::OtherFollower);
     Some(all[(driver.dice().below(all.len() as u32) as usize + shift) % all.len()])
+}
+
+/// Draws the ends of a link. Returns the one that the model can do without, and its fault.
+pub(super) fn draw_link(driver: &mut Driver<'_>, link: Link) -> Option<(Id, NodeFault)> {
+    let victim = draw_victim(driver, link.victim, NodeFault::CutOff)?;
+    let peers: Vec<_> =
+        (healthy_in_role(driver, link.peer) - [victim].into()).into_iter().collect();
+    let peer = (!peers.is_empty()).then(|| driver.dice().pick(&peers))?;
+    Some((victim, NodeFault::BrokenLink(peer, link.direction)))
+}
+
+fn healthy_in_role(driver: &mut Driver<'_>, target: Target) -> Set<Id> {
+    let leader = driver.leader();
+    let nodes: Set<Id> = match target {
+        Target::Controller => [Id::CONTROLLER].into(),
+        Target::Leader => [leader].into(),
+        Target::Follower | Target::OtherFollower => Voters::observe(driver).all() - [leader].into(),
+    };
+    nodes - driver.outage().nodes()
 }

@@ -19,7 +19,7 @@ pub(crate) trait Executor {
         false
     }
 
-    /// Takes the lasting faults when they change. No step shows that a node is slow.
+    /// Takes the lasting faults when they change. No step shows that a node is slow, or that its disk hangs.
     fn note_outage(&mut self, _outage: Outage) {}
 
     /// Takes the evidence of a storm, which ends the recovery like a limit.

@@ -50,6 +50,8 @@ struct State {
     dice: Dice,
     requests: Requests,
     outage: Outage,
+    /// Whether a hung disk has kept a timer from firing.
+    has_hung: bool,
     delays: Delays,
     /// That of the last leader.
     quorum: Option<Quorum>,
@@ -72,6 +74,7 @@ impl<'r> Driver<'r> {
             dice: Dice::new(0, 0),
             requests: Requests::new(&world.shared.clients),
             outage: Outage::default(),
+            has_hung: false,
             delays: Delays::new(Latency::ONE_TICK),
             quorum: None,
             last_leader: Id::new(0),
@@ -97,6 +100,10 @@ impl<'r> Driver<'r> {
 
     pub const fn outage(&self) -> Outage {
         self.state.outage
+    }
+
+    pub const fn has_hung(&self) -> bool {
+        self.state.has_hung
     }
 
     pub const fn delays(&self) -> &Delays {
@@ -192,15 +199,15 @@ impl<'r> Driver<'r> {
     }
 
     pub fn inject(&mut self, node: Id, fault: NodeFault) -> Result<(), Halt> {
-        let others = (self.simulator.all() - [node].into()).into_iter();
         let steps = match fault {
             NodeFault::Down => vec![Step::Crash { node }],
             NodeFault::Restarts => vec![Step::Crash { node }, Step::Restart { node, choice: 0 }],
             NodeFault::Paused => vec![Step::Pause { node }],
             NodeFault::CutOff => vec![Step::Partition { nodes: [node].into() }],
-            NodeFault::Slow => Vec::new(),
-            NodeFault::SendsOnly => others.map(|from| Step::Cut { from, to: node }).collect(),
-            NodeFault::ReceivesOnly => others.map(|to| Step::Cut { from: node, to }).collect(),
+            _ => {
+                let cuts = fault.cuts(node, self.simulator.all());
+                cuts.into_iter().map(|[from, to]| Step::Cut { from, to }).collect()
+            }
         };
         if fault != NodeFault::Restarts {
             self.keep_fault(node, fault);

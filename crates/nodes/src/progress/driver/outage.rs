@@ -6,45 +6,75 @@ use highwater_engine::collections::Set;
 use highwater_invariants::MAX_NODES;
 use std::fmt;
 
-/// The lasting fault of each replica.
+/// The lasting fault of each replica. A broken link is the fault of one of its ends.
 #[derive(Clone, Copy, Debug, Default)]
-pub(crate) struct Outage([Option<NodeFault>; MAX_NODES]);
+pub(crate) struct Outage {
+    nodes: Set<Id>,
+    faults: [Option<NodeFault>; MAX_NODES],
+}
 
 impl Outage {
     pub fn add(&mut self, node: Id, fault: NodeFault) {
-        self.0[node.index()] = Some(fault);
+        self.nodes.insert(node);
+        self.faults[node.index()] = Some(fault);
+    }
+
+    pub fn of(&self, node: Id) -> Option<NodeFault> {
+        *self.faults.get(node.index())?
     }
 
     pub fn each(self) -> impl Iterator<Item = (Id, NodeFault)> {
-        Id::all(MAX_NODES).zip(self.0).filter_map(|(node, fault)| Some((node, fault?)))
+        self.nodes.into_iter().filter_map(move |node| Some((node, self.of(node)?)))
     }
 
     #[inline]
-    pub fn is_none(self) -> bool {
-        self.0 == [None; MAX_NODES]
-    }
-
-    pub fn nodes(self) -> Set<Id> {
-        self.each().map(|(node, _)| node).collect()
+    pub fn is_none(&self) -> bool {
+        self.nodes.is_empty()
     }
 
     #[inline]
-    pub fn has_slow_node(self) -> bool {
-        self.0.contains(&Some(NodeFault::Slow))
+    pub const fn nodes(&self) -> Set<Id> {
+        self.nodes
     }
 
-    pub fn slow(self) -> Set<Id> {
-        self.each().filter(|&(_, fault)| fault == NodeFault::Slow).map(|(node, _)| node).collect()
+    /// The nodes whose faults meet a condition.
+    #[inline]
+    pub fn with(&self, condition: impl Fn(NodeFault) -> bool) -> Set<Id> {
+        self.nodes.iter().filter(|&node| self.of(node).is_some_and(&condition)).collect()
     }
 
-    pub fn one_way(self) -> Set<Id> {
-        self.each().filter(|(_, fault)| fault.is_one_way()).map(|(node, _)| node).collect()
+    #[inline]
+    pub fn has_slow_node(&self) -> bool {
+        !self.slow().is_empty()
+    }
+
+    #[inline]
+    pub fn slow(&self) -> Set<Id> {
+        self.with(|it| it == NodeFault::Slow)
+    }
+
+    pub fn one_way(&self) -> Set<Id> {
+        self.with(NodeFault::is_one_way)
+    }
+
+    #[inline]
+    pub fn hung(&self) -> Set<Id> {
+        self.with(|it| it == NodeFault::HungDisk)
+    }
+
+    /// The replicas with a gray failure, and those at the other end of a broken link, unless they have a worse fault.
+    pub fn gray(&self) -> Set<Id> {
+        let peers = self.each().filter_map(|(_, fault)| match fault {
+            NodeFault::BrokenLink(peer, _) if peer != Id::CONTROLLER => Some(peer),
+            _ => None,
+        });
+        self.with(NodeFault::is_gray) | (peers.collect::<Set<_>>() - self.nodes)
     }
 }
 
 impl fmt::Display for Outage {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let each = self.each().map(|(node, fault)| format!("{node} {}", fault.in_words()));
+        let each = self.each().map(|(node, fault)| format!("{node} {fault}"));
         match &each.collect::<Vec<_>>()[..] {
             [] => f.write_str("all nodes are healthy"),
             each => f.write_str(&each.join(" and ")),

@@ -85,11 +85,12 @@ impl Driver<'_> {
         self.take(step)
     }
 
-    /// Of the healthy nodes alone: a node that is cut off may back off for ever.
+    /// A node that is cut off may back off for ever, so faulty nodes do not count. Those with a gray failure do, because
+    /// the others may have to wait until such a node gives up.
     pub fn longest_timeout(&self) -> Timeout {
-        let healthy = self.simulator.all() - self.state.outage.nodes();
+        let nodes = self.simulator.all() - self.state.outage.with(|it| !it.is_gray());
         let latency = self.state.delays.latency.ticks;
-        Timeout::of(&self.simulator, self.world(), healthy, latency)
+        Timeout::of(&self.simulator, self.world(), nodes, latency)
     }
 
     /// Ends a case that would take millions of steps, because it must wait for T many times.
@@ -162,7 +163,8 @@ impl Driver<'_> {
             None if self.deliverable() > 0 => return 0,
             None => u64::MAX,
         };
-        let time = self.executor.world().time_until_timer(&self.simulator);
+        let hung = self.state.outage.hung();
+        let time = self.executor.world().time_until_timer(&self.simulator, hung);
         without_messages.min(time.saturating_sub(self.state.clock_lag + 1) / TICK)
     }
 
@@ -236,6 +238,10 @@ impl Driver<'_> {
             if let Some((index, timer)) = timers.find(|(_, it)| it.name == name)
                 && let Some(time) = world.due_within(node, timer, self.state.clock_lag)
             {
+                if timer.ticks == 0 && self.state.outage.hung().contains(&node) {
+                    self.state.has_hung = true;
+                    continue;
+                }
                 let slack = u64::from(timer.ticks / 4).saturating_sub(world.lateness(node, timer));
                 let may_wait = has_jitter && slack > 0;
                 if may_wait && (round > 0 || !self.state.dice.chance(1, 1 + slack as u32)) {

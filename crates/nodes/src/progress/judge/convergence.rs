@@ -25,6 +25,13 @@ pub(crate) fn stuck(simulator: Simulator<'_>, world: &World) -> Set<Id> {
     stuck.iter().filter(|&node| node == Id::CONTROLLER || members.has(node)).collect()
 }
 
+/// Whether the members that count have two sets of voters.
+pub(crate) fn changes_voters(simulator: Simulator<'_>, world: &World) -> bool {
+    let logs: Vec<_> =
+        Id::all(simulator.nodes).filter_map(|node| world.log(simulator, node)).collect();
+    final_members(logs.iter()).is_joint()
+}
+
 /// A node, its epoch, whether it leads, and its ISR.
 pub(crate) type Role = (Id, LeaderEpoch, bool, NodeSet);
 
@@ -80,10 +87,13 @@ impl Replicas {
         self.0.iter().filter(|(_, log)| log.leads).max_by_key(|(_, log)| log.epoch)
     }
 
-    /// Those that are not in the leader's ISR, if there is one.
+    /// Those that are not in the leader's ISR, if there is one. Learners need not be.
     pub fn outside_isr(&self) -> Set<Id> {
         let isr = self.leader().map(|(_, log)| log.in_sync()).unwrap_or_default();
-        self.0.iter().map(|it| it.0).filter(|it| !isr.is_empty() && !isr.contains(it)).collect()
+        let outside =
+            self.0.iter().map(|it| it.0).filter(|it| !isr.is_empty() && !isr.contains(it));
+        let outside: Set<Id> = outside.collect();
+        if outside.is_empty() { outside } else { outside - final_members(self.logs()).non_voters() }
     }
 
     pub fn longest(&self) -> Option<usize> {

@@ -18,7 +18,7 @@ mod tests;
 mod window;
 
 pub(crate) use bounds::{Bounds, wait_beside_slow_follower};
-pub(super) use convergence::{Replicas, Role, given_up, roles, stuck};
+pub(super) use convergence::{Replicas, Role, changes_voters, given_up, roles, stuck};
 pub(crate) use failure::{Delay, Failure};
 pub(super) use healthy::{Attempts, HealthyNodes};
 pub(super) use quorum::{Quorum, Voters};
@@ -68,6 +68,8 @@ pub(crate) enum Reason {
     // The limits of a case.
     /// The recovery among its events has not ended.
     NotRecovered,
+    /// The node with the hung disk has set no timer of 0 ticks.
+    IdleDisk,
     /// Too many messages wait for a paused node.
     Backlog,
     /// The clients have paused for most of the time, because a replica trails.
@@ -134,7 +136,9 @@ pub(super) fn exemption(failure: Failure, circumstances: Circumstances) -> Optio
         return Some(Reason::Damaged);
     }
     let is_silence = matches!(failure, Failure::Unanswered(_) | Failure::Forgotten(..));
-    if is_silence && !is_damaged && circumstances.answers_below_minimum {
+    // A leader with a gray failure may never learn that the nodes are too few.
+    let is_faulty = is_damaged || failure.node().is_some_and(|node| absent.contains(&node));
+    if is_silence && !is_faulty && circumstances.answers_below_minimum {
         return None;
     }
     match candidate {

@@ -22,6 +22,8 @@ pub(crate) struct Recovered {
     pub is_beyond_limits: bool,
     /// Whether a failure of `serving_while_down` was exempt, because further nodes were damaged or recovering.
     pub had_too_few_fit: bool,
+    /// Whether a change of the voters goes on beyond it.
+    pub has_open_change: bool,
     pub stress: Stress,
     /// The longest timeout that a load has met.
     pub timeout: Option<Timeout>,

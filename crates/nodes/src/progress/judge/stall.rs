@@ -148,7 +148,7 @@ impl Stall {
                 // Under load, some follower always lags.
                 let is_cause = match wait {
                     Wait::ForFollowers(_, nodes, _) => nodes.is_subset(&outage.nodes()),
-                    _ => matches!(wait, Wait::ForLeader(_)),
+                    _ => matches!(wait, Wait::ForLeader(_) | Wait::ForSuccessor(_)),
                 };
                 let is_shown = is_cause
                     && matches!(
@@ -199,12 +199,26 @@ pub(crate) enum Wait {
     Unknown,
     /// No running node leads. The controller may name this one.
     ForLeader(Option<Id>),
+    /// A node with a gray failure leads, and no controller shows whom it has elected.
+    ForSuccessor(Id),
     /// The leader, the nodes that it waits for, and the reason.
     ForFollowers(Id, Set<Id>, &'static str),
     ForAnswer(Id),
 }
 
 impl Wait {
+    pub fn in_outage(simulator: Simulator<'_>, world: &World, outage: Outage) -> Self {
+        let leader = world.leader(simulator).map(|(leader, _)| leader);
+        match (Self::of(simulator, world, outage.nodes()), leader) {
+            (Self::ForLeader(None), Some(leader))
+                if outage.gray().contains(&leader) && world.assignment(simulator).is_none() =>
+            {
+                Self::ForSuccessor(leader)
+            }
+            (wait, _) => wait,
+        }
+    }
+
     /// `out` are the nodes with lasting faults.
     pub fn of(simulator: Simulator<'_>, world: &World, out: Set<Id>) -> Self {
         let Some((leader, log)) = world.leader(simulator).filter(|it| !out.contains(&it.0)) else {
@@ -241,6 +255,7 @@ impl fmt::Display for Wait {
             Self::ForLeader(Some(named)) => {
                 write!(f, "all wait for the controller, which still names {named} as the leader")
             }
+            Self::ForSuccessor(leader) => write!(f, "no other node replaces the leader {leader}"),
             Self::ForFollowers(leader, nodes, why) => {
                 write!(f, "the leader {leader} waits for {nodes:?}, which {why}")
             }

@@ -2,8 +2,7 @@
 //!
 //! Events name nodes by their roles, so a case still fits its run when shrinking removes steps or nodes.
 
-use super::Latency;
-use crate::Fault;
+use super::{Latency, Link, NodeFault, Target};
 use highwater_base::text::expected;
 use std::fmt;
 
@@ -34,30 +33,9 @@ pub(crate) enum Event {
     /// Time passes until there is a new leader.
     Election,
     Hit(Target, NodeFault),
+    Cut(Link),
     /// From now on, except in the usual recovery.
     Latency(Latency),
-}
-
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Target {
-    Leader,
-    Follower,
-    /// The next after the one that `Follower` would hit.
-    OtherFollower,
-    Controller,
-}
-
-/// After each but a restart, the node is no longer healthy.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum NodeFault {
-    Down,
-    Restarts,
-    Paused,
-    CutOff,
-    SendsOnly,
-    ReceivesOnly,
-    /// Its messages take over twice the longest timeout, in both directions.
-    Slow,
 }
 
 /// The clients, the simplest first.
@@ -74,32 +52,6 @@ pub(crate) enum Workload {
     Sustained,
     /// Several readers and writers, each with one request at a time.
     Busy,
-}
-
-impl NodeFault {
-    pub const fn kind(self) -> Fault {
-        match self {
-            Self::Down | Self::Restarts => Fault::Crash,
-            Self::Paused => Fault::Pause,
-            Self::CutOff | Self::SendsOnly | Self::ReceivesOnly | Self::Slow => Fault::Cut,
-        }
-    }
-
-    /// What follows the node's name in a sentence.
-    pub const fn in_words(self) -> &'static str {
-        match self {
-            Self::Down | Self::Restarts => "is down",
-            Self::Paused => "is paused",
-            Self::CutOff => "is cut off",
-            Self::Slow => "is slow",
-            Self::SendsOnly => "can only send",
-            Self::ReceivesOnly => "can only receive",
-        }
-    }
-
-    pub const fn is_one_way(self) -> bool {
-        matches!(self, Self::SendsOnly | Self::ReceivesOnly)
-    }
 }
 
 impl Workload {
@@ -129,10 +81,11 @@ impl Workload {
 }
 
 impl Event {
-    /// All but those with a number.
-    const NAMED: [(&'static str, Self); 26] = {
+    /// All but the links, and those with a number.
+    const NAMED: [(&'static str, Self); 30] = {
         use Event::Hit;
-        use NodeFault::{CutOff, Down, Paused, ReceivesOnly, Restarts, SendsOnly, Slow};
+        use NodeFault::{CutOff, Deaf, Down, HungDisk, Paused, ReachesOnlyController};
+        use NodeFault::{ReceivesOnly, Restarts, SendsOnly, Slow};
         use Target::{Controller, Follower, Leader, OtherFollower};
         [
             ("heal", Self::Heal),
@@ -146,6 +99,9 @@ impl Event {
             ("leader-restarts", Hit(Leader, Restarts)),
             ("leader-paused", Hit(Leader, Paused)),
             ("leader-cut-off", Hit(Leader, CutOff)),
+            ("leader-sends-only", Hit(Leader, Deaf)),
+            ("leader-reaches-only-controller", Hit(Leader, ReachesOnlyController)),
+            ("leader-disk-hangs", Hit(Leader, HungDisk)),
             ("follower-down", Hit(Follower, Down)),
             ("follower-restarts", Hit(Follower, Restarts)),
             ("follower-paused", Hit(Follower, Paused)),
@@ -153,6 +109,7 @@ impl Event {
             ("follower-sends-only", Hit(Follower, SendsOnly)),
             ("follower-receives-only", Hit(Follower, ReceivesOnly)),
             ("follower-slow", Hit(Follower, Slow)),
+            ("follower-disk-hangs", Hit(Follower, HungDisk)),
             ("other-follower-down", Hit(OtherFollower, Down)),
             ("other-follower-restarts", Hit(OtherFollower, Restarts)),
             ("other-follower-paused", Hit(OtherFollower, Paused)),
@@ -174,9 +131,13 @@ impl Event {
         if let Some(latency) = Latency::parse(word) {
             return latency.map(Self::Latency);
         }
+        if let Some(link) = named(&Link::NAMED, word) {
+            return Ok(Self::Cut(link));
+        }
         named(&Self::NAMED, word).ok_or_else(|| {
+            let links = Link::NAMED.map(|it| it.0);
             let numbered = ["wait-10", "writes-10", "latency-2", "links-2", "jitter-2"];
-            let known = Self::NAMED.iter().map(|it| it.0).chain(numbered);
+            let known = Self::NAMED.iter().map(|it| it.0).chain(links).chain(numbered);
             format!("unknown event {word:?}; {}", expected(word, known))
         })
     }
@@ -185,7 +146,8 @@ impl Event {
         1 + match self {
             Self::Wait(ticks) => ticks.into(),
             Self::Writes(ticks) => 2 * u64::from(ticks),
-            Self::Hit(target, fault) => target as u64 + fault as u64,
+            Self::Hit(target, fault) => target as u64 + fault.complexity(),
+            Self::Cut(link) => link.victim as u64 + NodeFault::Deaf.complexity(),
             Self::Latency(latency) => latency.complexity(),
             _ => 0,
         }
@@ -199,6 +161,8 @@ impl Event {
             }
             Self::Latency(latency) => latency.simpler().map(Self::Latency).collect(),
             Self::Hit(Target::Controller, _) => Vec::new(),
+            Self::Hit(target, fault) if fault.is_gray() => vec![Self::Hit(target, NodeFault::Down)],
+            Self::Cut(link) => vec![Self::Hit(link.victim, NodeFault::Down)],
             Self::Hit(target, fault) => {
                 vec![Self::Hit(target, NodeFault::Down), Self::Hit(Target::Follower, fault)]
             }
@@ -276,6 +240,7 @@ impl fmt::Display for Case {
                 Event::Wait(ticks) => write!(f, "wait-{ticks},")?,
                 Event::Writes(ticks) => write!(f, "writes-{ticks},")?,
                 Event::Latency(latency) => write!(f, "{latency},")?,
+                Event::Cut(link) => write!(f, "{},", name(&Link::NAMED, &link))?,
                 _ => write!(f, "{},", name(&Event::NAMED, &event))?,
             }
         }

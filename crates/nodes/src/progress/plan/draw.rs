@@ -2,7 +2,9 @@
 
 use crate::Fault;
 use crate::progress::effort::Effort;
-use crate::progress::plan::{Case, Event, Latency, NodeFault, Spread, Stress, Target, Workload};
+use crate::progress::plan::{
+    Case, Event, Latency, NodeFault, Spread, Stress, Target, Workload, gray,
+};
 use crate::world::setup::Setup;
 use highwater_base::dice::Dice;
 
@@ -32,18 +34,30 @@ impl Stress {
     pub fn of_sequence(self, setup: &Setup, rng: &Dice, index: u64) -> Self {
         let dice = || Dice::new(rng.clone().below(u32::MAX).into(), index);
         let drawn = |turn| Self::Case(case(setup, turn, &mut dice()));
-        if self != Self::None {
-            return if self == Self::AnyCase { drawn(index) } else { self };
+        let gray_faults = gray::faults(setup);
+        let gray = |turn| Self::Case(gray_case(setup, &gray_faults, turn, &mut dice()));
+        match self {
+            Self::None => {}
+            Self::AnyCase if gray_faults.is_empty() => return drawn(index),
+            Self::AnyCase if index.is_multiple_of(2) => return drawn(index / 2),
+            Self::AnyCase => return gray(index / 2),
+            _ => return self,
         }
         let effort = Effort::of(setup);
-        match Self::reserved(effort, index) {
+        let period = effort.case_period(index);
+        let stress = match Self::reserved(effort, index) {
             Self::None if setup.answers_every_request && index % LAST_REQUEST_PERIOD == 5 => {
                 Self::Case(last_request(setup, &mut dice()))
             }
             stress if stress.lacks(setup).is_some() => Self::None,
-            Self::AnyCase => drawn(index / effort.case_period(index)),
+            Self::AnyCase => drawn(index / period),
             stress => stress,
+        };
+        // Gray failures take only runs that would have no stress.
+        if stress == Self::None && index.is_multiple_of(period) && !gray_faults.is_empty() {
+            return gray(index / period);
         }
+        stress
     }
 
     /// The only stress that a run may have. That depends on no claim, so one claim takes no runs from another.
@@ -94,6 +108,19 @@ fn case(setup: &Setup, turn: u64, dice: &mut Dice) -> Case {
         events.insert(0, Event::Latency(latency));
     }
     Case::new(events, workload)
+}
+
+/// Draws gray case number `turn`. The faults take turns, so that a short search has each.
+fn gray_case(setup: &Setup, faults: &[Event], turn: u64, dice: &mut Dice) -> Case {
+    let round = turn / faults.len() as u64;
+    // Other stresses take some turns, and must not take the same fault in each round.
+    let fault = faults[((turn + round) % faults.len() as u64) as usize];
+    let mut events = gray::events(fault, round.is_multiple_of(3), dice);
+    events.retain(|it| it.is_possible(setup));
+    if let Some(latency) = latency(setup, dice.below(LATENCY_PERIOD as u32).into(), dice) {
+        events.insert(0, Event::Latency(latency));
+    }
+    Case::new(events, workload(setup, dice.below(u32::MAX).into()))
 }
 
 /// Draws faults, and a request after the last.

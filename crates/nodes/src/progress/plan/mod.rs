@@ -2,12 +2,15 @@
 
 mod case;
 mod draw;
+mod fault;
+mod gray;
 mod latency;
 mod needs;
 mod parameter;
 mod revision;
 
-pub(crate) use case::{Case, Event, NodeFault, Target, Workload};
+pub(crate) use case::{Case, Event, Workload};
+pub(crate) use fault::{Link, NodeFault, Target};
 pub(crate) use latency::{Latency, Spread};
 pub(crate) use revision::Revision;
 

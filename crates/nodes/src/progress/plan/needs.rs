@@ -2,8 +2,8 @@
 
 use crate::Fault;
 use crate::api::call::Call;
-use crate::progress::plan::{Case, Event, NodeFault, Stress, Target, Workload};
-use crate::world::setup::Setup;
+use crate::progress::plan::{Case, Event, Link, NodeFault, Stress, Target, Workload};
+use crate::world::setup::{Part, Setup};
 
 #[derive(Clone, Copy)]
 pub(crate) enum Need {
@@ -12,6 +12,9 @@ pub(crate) enum Need {
     Latency(u16),
     Claim(Call),
     ControllerAnd(Call),
+    /// A part of the claim of gray failures, which the model excepts.
+    Part(Part),
+    Controller,
 }
 
 impl Need {
@@ -21,6 +24,8 @@ impl Need {
             Self::CatchUp => "replicas that show their logs, and must catch up".into(),
             Self::Latency(ticks) => format!("{} with at least {ticks} ticks", Call::LATENCY),
             Self::Claim(claim) => format!("the claim {claim}"),
+            Self::Part(part) => format!("a model that does not except {}", part.name()),
+            Self::Controller => "a controller".into(),
             Self::ControllerAnd(claim) => {
                 format!("a controller, and the claim {claim}")
             }
@@ -76,8 +81,25 @@ impl Event {
         self.lacks_claim(setup).is_none() && self.lacks_fault(setup).is_none()
     }
 
+    /// The narrowest part of the gray failures that it belongs to.
+    pub fn gray_part(self) -> Option<Part> {
+        match self {
+            Self::Hit(_, NodeFault::HungDisk) => Some(Part::HungDisks),
+            Self::Hit(_, fault) if fault.hears_no_replica() => Some(Part::DeafLeaders),
+            Self::Cut(link) if link.deafens_leader() => Some(Part::DeafLeaders),
+            Self::Cut(_) => Some(Part::BrokenLinks),
+            _ => None,
+        }
+    }
+
     pub fn lacks_claim(self, setup: &Setup) -> Option<Need> {
         match self {
+            Self::Hit(_, NodeFault::ReachesOnlyController)
+            | Self::Cut(Link { peer: Target::Controller, .. })
+                if setup.controller.is_none() =>
+            {
+                Some(Need::Controller)
+            }
             Self::Read if !setup.has_reads => Some(Need::Reads),
             Self::BelowMinimum if !setup.answers_below_minimum() => {
                 Some(Need::ControllerAnd(Call::ANSWERING_EVERY_REQUEST))
@@ -91,18 +113,23 @@ impl Event {
             Self::Latency(latency) if latency.ticks > setup.latency.unwrap_or(1) => {
                 Some(Need::Latency(latency.ticks))
             }
-            _ => None,
+            // A case may name a gray failure without the claim, so that users can try one before they make it.
+            _ => setup.exception_of(self.gray_part()?).map(Need::Part),
         }
     }
 
     pub fn lacks_fault(self, setup: &Setup) -> Option<&'static str> {
-        let Self::Hit(target, fault) = self else { return None };
+        let (target, fault) = match self {
+            Self::Hit(target, fault) => (target, fault.kind()?),
+            Self::Cut(link) => (link.victim, Fault::Cut),
+            _ => return None,
+        };
         if target == Target::Controller
             && !(setup.controller.is_some() && setup.faults.has(Fault::Controller))
         {
             return Some("no controller may fail; add controller to --faults");
         }
-        match fault.kind() {
+        match fault {
             fault if setup.faults.has(fault) => None,
             Fault::Crash => Some("no node may die; add crash to --faults"),
             Fault::Pause => Some("no node may pause; add pause to --faults"),

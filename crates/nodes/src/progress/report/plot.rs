@@ -5,7 +5,6 @@ use super::timeline::{Lane, Role, Series};
 use crate::Request;
 use crate::progress::Stall;
 use crate::progress::driver::{RequestOutcome, Requests, Sent};
-use crate::progress::plan::NodeFault;
 use highwater_base::sort;
 use serde::Serialize;
 use std::collections::BTreeMap;
@@ -24,14 +23,24 @@ pub(super) struct Plot {
     /// The longest wait that is allowed beside a slow follower.
     allowed_wait: Option<u64>,
     lanes: Vec<PlottedLane>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    links: Vec<PlottedLink>,
     requests: Vec<PlottedRequest>,
 }
 
 #[derive(Serialize)]
 struct PlottedLane {
     roles: Points<Option<&'static str>>,
-    faults: Points<Option<&'static str>>,
+    faults: Points<Option<String>>,
     lag: Points<Option<usize>>,
+}
+
+/// One direction of a link, by the indices of its hosts.
+#[derive(Serialize)]
+struct PlottedLink {
+    from: usize,
+    to: usize,
+    is_broken: Points<bool>,
 }
 
 /// The request with the longest wait among those of one column, kind and fate.
@@ -61,20 +70,25 @@ impl Plot {
         let is_of_hw = stall.is_some_and(Stall::is_of_hw);
         let plotted = |lane: &Lane| PlottedLane {
             roles: thinned_states(&points(&lane.roles, role_name), column_ticks),
-            faults: thinned_states(
-                &points(&lane.faults, |it| it.map(NodeFault::in_words)),
-                column_ticks,
-            ),
+            faults: (thinned_states(&points(&lane.faults, |it| it), column_ticks).into_iter())
+                .map(|(tick, fault)| (tick, fault.map(|it| it.to_string())))
+                .collect(),
             lag: thinned_numbers(
                 &points(if is_of_hw { &lane.hw_lag } else { &lane.lag }, |it| it),
                 column_ticks,
             ),
         };
+        let links = journal.timeline.links.iter().map(|(&[from, to], series)| PlottedLink {
+            from: journal.simulator.host_index(from),
+            to: journal.simulator.host_index(to),
+            is_broken: points(series, |it| it),
+        });
         Self {
             ticks,
             is_of_hw,
             allowed_wait: stall.and_then(Stall::allowed_wait),
             lanes: journal.timeline.lanes.iter().map(plotted).collect(),
+            links: links.collect(),
             requests: requests(log, ticks, named, column_ticks),
         }
     }

@@ -1,4 +1,4 @@
-//! What to do about a load that was not tested.
+//! What to do about a load or a change of voters that was not tested.
 
 use crate::api::call::Call;
 use crate::progress::effort::DENSE_TICKS_MAX;
@@ -28,4 +28,13 @@ pub(crate) fn of_long_timeout(setup: &Setup, Timeout { ticks, timer }: Timeout) 
         ),
     };
     Some(format!("{cause}, but a load allows at most {most}; {}", setup.translated(remedy)))
+}
+
+/// How to demand that a change of the voters ends.
+pub(crate) fn of_open_change(setup: &Setup) -> String {
+    let node = if setup.controller.is_some() { "the controller" } else { "the leader" };
+    setup.translated(format!(
+        "to demand its end, let `{}` of {node} be true until then",
+        Call::IS_RECOVERING
+    ))
 }

@@ -31,12 +31,12 @@ fn faults(journal: &Journal<'_>) -> String {
             let from = since.tick;
             let until = lane.faults.0.get(index + 1).map(|(next, _)| next.tick);
             let words = match until {
-                None => format!("{node} {} from tick {from} on", fault.in_words()),
+                None => format!("{node} {fault} from tick {from} on"),
                 Some(to) if to > from => {
-                    format!("{node} {} from tick {from} to {to}", fault.in_words())
+                    format!("{node} {fault} from tick {from} to {to}")
                 }
                 Some(_) if fault == NodeFault::Down => format!("{node} restarts in tick {from}"),
-                Some(_) => format!("{node} {} for a moment in tick {from}", fault.in_words()),
+                Some(_) => format!("{node} {fault} for a moment in tick {from}"),
             };
             all.push((until.unwrap_or(u64::MAX), words));
         }

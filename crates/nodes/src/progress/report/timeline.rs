@@ -5,6 +5,7 @@ use crate::progress::plan::NodeFault;
 use crate::world::{Simulator, World};
 use crate::{Id, LogView};
 use highwater_engine::collections::Set;
+use std::collections::BTreeMap;
 
 /// A time in a recovery.
 #[derive(Clone, Copy, Default)]
@@ -73,6 +74,8 @@ pub(super) struct Timeline {
     /// By the index of the host.
     pub lanes: Vec<Lane>,
     pub has_leader: Series<bool>,
+    /// Whether a gray failure cuts the link from one node to another. Other faults are plain from their nodes' lanes.
+    pub links: BTreeMap<[Id; 2], Series<bool>>,
     pub outage: Outage,
 }
 
@@ -81,6 +84,7 @@ impl Timeline {
         let mut timeline = Self {
             lanes: vec![Lane::default(); simulator.hosts()],
             has_leader: Series::default(),
+            links: BTreeMap::new(),
             outage: Outage::default(),
         };
         timeline.observe(simulator, world, Moment::default());
@@ -91,6 +95,7 @@ impl Timeline {
         for (node, lane) in simulator.ids().zip(&mut self.lanes) {
             lane.faults.set(now, fault_of(world, self.outage, node));
         }
+        self.observe_links(simulator, now);
         let log_of = |node| {
             let mut log = world.log(simulator, node).filter(|log| !log.is_absent)?;
             log.leads &= !world.shared.down.contains(&node);
@@ -111,6 +116,17 @@ impl Timeline {
         }
     }
 
+    fn observe_links(&mut self, simulator: Simulator<'_>, now: Moment) {
+        let gray = self.outage.each().filter(|(_, fault)| fault.is_gray());
+        let cuts: Vec<_> = gray.flat_map(|(node, it)| it.cuts(node, simulator.all())).collect();
+        for &link in &cuts {
+            self.links.entry(link).or_default();
+        }
+        for (link, series) in &mut self.links {
+            series.set(now, cuts.contains(link));
+        }
+    }
+
     /// The first moment from which one of these replicas stays outside the ISR.
     pub fn outside_since(&self, nodes: Set<Id>) -> Option<Moment> {
         let since = |node: Id| self.lanes[node.index()].roles.since(Role::is_outside);
@@ -126,7 +142,7 @@ fn fault_of(world: &World, outage: Outage, node: Id) -> Option<NodeFault> {
         return Some(NodeFault::Paused);
     }
     // A cut link does not show which of its ends is faulty.
-    let (_, fault) = outage.each().find(|&(faulty, _)| faulty == node)?;
+    let fault = outage.of(node)?;
     (!matches!(fault, NodeFault::Down | NodeFault::Paused)).then_some(fault)
 }
 
