@@ -11,6 +11,8 @@ export function flawsOfStall() {
   const summary = textOf('#stall-summary');
   say(/(Writes|Reads):/.test(summary) === all('#plot .request').length > 0, 'the requests are not plotted');
   say(summary.includes('without a fault') === (all('#plot .fault').length === 0), 'the faults are not plotted');
+  const hasBrokenLink = /reaches only|no link with|does not hear|cannot send to|(\S+) can only send.* \1 leads/;
+  say(hasBrokenLink.test(summary) === all('#plot .link .fault').length > 0, 'the broken links are not plotted');
 
   const ending = all('#diagram .remark').find(({ textContent }) => textContent.startsWith('At the end'));
   const height = boxOf(ending).bottom;

@@ -234,7 +234,7 @@ fn only_the_keys_of_an_earlier_release_select_its_revision() {
         let file = parse(&parse(&json).to_json());
         let text = Picture::of(&file).text(400);
         assert_eq!(
-            text.contains("without judge-by-targets, keep-busy-followers, drop-deaf-followers, wait-for-catch-up, fence-old-heartbeats"),
+            text.contains("without judge-by-targets, keep-busy-followers, drop-deaf-followers, wait-for-catch-up, join-in-turn, stop-when-deaf, hand-over, fence-old-heartbeats"),
             revision == 0,
             "{text}"
         );

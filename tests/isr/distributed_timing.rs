@@ -3,7 +3,7 @@
 use crate::support::command::{Printed, run};
 use highwater::isr_distributed::{Broker, model};
 use highwater::model::{Checked, Model, Operation, without};
-use highwater::nodes::{Cluster, LogNode, Nodes, Step};
+use highwater::nodes::{Cluster, Id, LogNode, LogView, Nodes, Step};
 use highwater::run::Scenario;
 use highwater::search::SequenceOptions;
 use highwater_base::test_size::sized;
@@ -72,16 +72,24 @@ fn without_time(step: &Step) -> Step {
     Step::from_json(&json.parse().unwrap()).unwrap()
 }
 
+/// As in a proof.
+fn with_any_silence(mut model: Nodes<Broker>) -> Nodes<Broker> {
+    let parameter = model.own_parameters().into_iter().find(|it| it.name() == "any_silence");
+    parameter.unwrap().set(&mut model, &true.into()).unwrap();
+    model
+}
+
+fn logs(cluster: &Cluster<Broker>) -> Vec<(Id, LogView)> {
+    cluster.nodes().map(|(id, broker)| (id, broker.log())).collect()
+}
+
 /// The first of some random runs without reads in which a log, a HW, a leader or an ISR depends on the leases.
 fn first_difference(model: Nodes<Broker>) -> Option<u64> {
     // Heartbeats without a time are equal, and must not be lost for that.
     let leased = with(model, "copies=255");
-    let unleased = with(leased.clone(), "leases=0");
+    let unleased = with_any_silence(with(leased.clone(), "leases=0"));
     let options = SequenceOptions { operations: 20..=200, ..SequenceOptions::default() };
     let source = Nodes::usual_sequences().source(&leased, &options);
-    let logs = |cluster: &Cluster<Broker>| -> Vec<_> {
-        cluster.nodes().map(|(id, broker)| (id, broker.log())).collect()
-    };
     (0..sized(200, 5000)).find(|&sequence| {
         let mut with_leases = leased.start(0).unwrap();
         let mut without_leases = unleased.start(0).unwrap();
@@ -98,6 +106,32 @@ fn first_difference(model: Nodes<Broker>) -> Option<u64> {
         }
         false
     })
+}
+
+/// A proof counts no silence, and must cover the same protocol as a search.
+#[test]
+fn any_silence_keeps_every_run() {
+    let mut registrations = 0;
+    for min_insync in [1, 2] {
+        let counting = with(model(), &format!("copies=255 leases=0 min_insync={min_insync}"));
+        let any = with_any_silence(counting.clone());
+        let options = SequenceOptions { operations: 20..=200, ..SequenceOptions::default() };
+        let source = Nodes::usual_sequences().source(&counting, &options);
+        for sequence in 0..sized(100, 3000) {
+            let mut clusters = [&counting, &any].map(|it| it.start(0).unwrap());
+            for step in source.draw(0, sequence, Vec::new()).operations {
+                if counting.apply(&mut clusters[0], &step).is_refused() {
+                    continue;
+                }
+                let context = format!("minimum {min_insync}, run {sequence}: {step:?}");
+                assert!(!any.apply(&mut clusters[1], &step).is_refused(), "{context}");
+                let [one, other] = clusters.each_ref().map(logs);
+                assert_eq!(one, other, "{context}");
+                registrations += u32::from(context.contains("Register(0)"));
+            }
+        }
+    }
+    assert!(registrations > 0, "no first process has taken itself for deaf");
 }
 
 /// A proof has no leases, and must cover the same protocol as a search.

@@ -8,6 +8,7 @@ mod arbitrary;
 mod authoritative_reads;
 mod distributed;
 mod distributed_fuzzing;
+mod distributed_gray;
 mod distributed_reports;
 mod distributed_search;
 mod distributed_timing;

@@ -7,6 +7,8 @@ use std::time::Duration;
 pub const INTERVAL: u16 = 3;
 /// The ticks after which a follower that has not reached its target leaves the ISR.
 pub const LAG: u16 = 12;
+/// The heartbeats without a message of the controller after which a broker takes itself for deaf.
+pub const DEAF_AFTER: u8 = 5;
 /// The ticks after which the controller deposes a silent leader.
 pub const SESSION: u16 = 20;
 
@@ -37,7 +39,7 @@ declare_model! {
         pub(crate) fence_old_fetches: bool,
         /// A leader ignores a fetch of a follower's earlier process, which may have had records that are lost.
         pub(crate) fence_old_processes: bool,
-        /// A follower keeps its target until it reaches it or the lag timeout passes. Without this, revision 2 runs.
+        /// A follower keeps its target until it reaches it or the lag timeout passes. Without this, it is judged as in revision 2.
         pub(crate) judge_by_targets: bool,
         /// A follower keeps pace by reaching what the leader had at an earlier fetch, since writes may never pause.
         pub(crate) keep_busy_followers: bool,
@@ -45,6 +47,8 @@ declare_model! {
         pub(crate) drop_deaf_followers: bool,
         /// The HW waits for a follower that keeps pace outside the ISR, or steady writes would keep it out for ever.
         pub(crate) wait_for_catch_up: bool,
+        /// A leader waits for the joiner whose turn it is, since one that the controller refuses may always be ready first.
+        pub(crate) join_in_turn: bool,
 
         /// A LINEARIZABLE read returns the value at the HW, not that at the log's end.
         pub(crate) read_below_hw: bool,
@@ -71,6 +75,8 @@ declare_model! {
         pub(crate) fence_old_metadata: bool,
         /// A broker fetches only once it is registered (Kafka: the fetch before the registration).
         pub(crate) register_first: bool,
+        /// A broker that does not hear the controller stops its heartbeats, and does not shrink the ISR to itself alone.
+        pub(crate) stop_when_deaf: bool,
 
         /// The controller accepts a proposal only in the controller epoch for which it was made.
         pub(crate) fence_old_proposals: bool,
@@ -84,6 +90,8 @@ declare_model! {
         pub(crate) distrust_restarted: bool,
         /// If all candidates have restarted, the controller waits for each, and elects the one with the latest record.
         pub(crate) elect_longest_log: bool,
+        /// A leader below the minimum gets no new session while enough others report, and an eligible one succeeds it.
+        pub(crate) hand_over: bool,
         /// The controller elects nobody while a lease may be valid.
         pub(crate) wait_out_lease: bool,
         /// The controller grants no lease for the heartbeat of an earlier process, whose clock was another one.
@@ -112,6 +120,7 @@ impl Default for Settings {
             keep_busy_followers: true,
             drop_deaf_followers: true,
             wait_for_catch_up: true,
+            join_in_turn: true,
             read_below_hw: true,
             read_after_inherited: true,
             confirm_reads: true,
@@ -124,12 +133,14 @@ impl Default for Settings {
             compact_committed: true,
             fence_old_metadata: true,
             register_first: true,
+            stop_when_deaf: true,
             fence_old_proposals: true,
             number_isr_changes: true,
             end_epoch_on_refusal: true,
             check_broker_epoch: true,
             distrust_restarted: true,
             elect_longest_log: true,
+            hand_over: true,
             wait_out_lease: true,
             fence_old_heartbeats: true,
             sync_decisions: true,

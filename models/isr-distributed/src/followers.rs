@@ -143,9 +143,10 @@ impl Followers {
             return Some(Proposal::shrink(partition, kept));
         }
         let is_ready = |&id: &Id| self.get(id).confirmed.end >= leader.needed();
-        let ready: Set<Id> = self.joiners(leader).filter(is_ready).collect();
-        let turn = (partition.controller_epoch as usize).checked_rem(ready.len())?;
-        let id = ready.iter().nth(turn)?;
+        let has_turns = |id: &Id| leader.rules.join_in_turn || is_ready(id);
+        let joiners: Set<Id> = self.joiners(leader).filter(has_turns).collect();
+        let turn = (partition.controller_epoch as usize).checked_rem(joiners.len())?;
+        let id = joiners.iter().nth(turn).filter(is_ready)?;
         Some(Proposal::join(partition, Joiner { id, broker_epoch: self.broker_epoch(id) }))
     }
 }

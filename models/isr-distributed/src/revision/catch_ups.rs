@@ -1,12 +1,11 @@
 //! How a leader judges its followers up to revision 2. Checkpoints depend on the order of the fields.
 
+use super::Added;
 use crate::followers::{LeaderView, Mark};
 use crate::log::Offset;
 use crate::messages::{BrokerEpoch, Fetch, Joiner, Partition, Proposal, Round};
 use highwater_engine::collections::{Map, Set};
 use highwater_nodes::Id;
-use std::fmt;
-use std::hash::{Hash, Hasher};
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct CatchUps {
@@ -68,9 +67,9 @@ impl CatchUps {
 
     fn note_catch_up(&mut self, id: Id, end: Offset, leader: &LeaderView<'_>) {
         if end >= leader.replica.high_watermark || leader.replica.partition.isr.contains(&id) {
-            self.catching_up.0.remove(&id);
+            self.catching_up.remove(&id);
         } else if self.progress.get(&id).is_some_and(|last| last.end < end) {
-            self.catching_up.0.insert(id);
+            self.catching_up.insert(id);
             self.caught_up.insert(id);
         }
     }
@@ -99,36 +98,16 @@ impl CatchUps {
 
     /// Stops waiting for those that have gained nothing since the last lag timeout.
     pub fn expire(&mut self) {
-        self.catching_up.0 = self.catching_up.0 & self.caught_up;
+        *self.catching_up = *self.catching_up & self.caught_up;
     }
 
     pub fn limit(&self, members: Set<Id>, leader: &LeaderView<'_>) -> Mark {
         let mut limit = leader.mark;
-        for id in members | self.catching_up.0 {
+        for id in members | *self.catching_up {
             let progress = self.progress.get(&id).copied().unwrap_or_default();
             limit.end = limit.end.min(progress.end);
             limit.round = limit.round.min(progress.round);
         }
         limit
-    }
-}
-
-/// A field that a later rule has added to a node. Until that rule uses it, states keep the fingerprints that checkpoints
-/// have stored.
-#[derive(Clone, PartialEq, Eq, Default)]
-struct Added<T>(T);
-
-impl<T: Hash + PartialEq + Default> Hash for Added<T> {
-    fn hash<H: Hasher>(&self, hasher: &mut H) {
-        if self.0 != T::default() {
-            // The mark tells it from the next field.
-            (u64::MAX, &self.0).hash(hasher);
-        }
-    }
-}
-
-impl<T: fmt::Debug> fmt::Debug for Added<T> {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.0.fmt(f)
     }
 }

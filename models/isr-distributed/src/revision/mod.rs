@@ -1,8 +1,10 @@
 //! Keeps the results of saved runs. Their files list only the rules that are off, so a later rule would be on in them.
 
+mod added;
 mod catch_ups;
 mod followers;
 
+pub use added::Added;
 pub use followers::{Followers, on_tick};
 
 use crate::config::Settings;
@@ -20,6 +22,9 @@ const ADDED: &[(u8, &str, Field)] = &[
     (2, "drop-deaf-followers", |it| &mut it.drop_deaf_followers),
     (2, "wait-for-catch-up", |it| &mut it.wait_for_catch_up),
     (3, "judge-by-targets", |it| &mut it.judge_by_targets),
+    (4, "stop-when-deaf", |it| &mut it.stop_when_deaf),
+    (4, "hand-over", |it| &mut it.hand_over),
+    (4, "join-in-turn", |it| &mut it.join_in_turn),
 ];
 
 const LATEST: u8 = ADDED[ADDED.len() - 1].0;
@@ -38,11 +43,14 @@ pub const fn elects_at_once(rules: &Settings) -> bool {
 pub struct Config {
     settings: Settings,
     revision: u8,
+    /// For proofs: a broker counts no silence, and sends what a hearing and a deaf one would. The network may lose
+    /// either message, so these runs include all others, with a sixth of each broker's states.
+    pub any_silence: bool,
 }
 
 impl Default for Config {
     fn default() -> Self {
-        Self { settings: Settings::default(), revision: LATEST }
+        Self { settings: Settings::default(), revision: LATEST, any_silence: false }
     }
 }
 
@@ -69,10 +77,19 @@ impl Declared for Config {
                 Ok(())
             },
         );
+        let any_silence = Parameter::new(
+            "any_silence",
+            "Whether a broker may take itself for deaf at any tick, as in a proof",
+            |config: &Self| config.any_silence.into(),
+            |config, value| {
+                config.any_silence = value.as_bool().ok_or("give true or false")?;
+                Ok(())
+            },
+        );
         let all = Settings::declared_parameters().into_iter();
         let all = all.map(|it| it.seen_through(Self::deref, Self::deref_mut));
-        all.chain([revision.of(Scope::Files).formerly(0).in_files_with(FIRST_KEYS).quiet()])
-            .collect()
+        let revision = revision.of(Scope::Files).formerly(0).in_files_with(FIRST_KEYS).quiet();
+        all.chain([revision, any_silence.of(Scope::Files).usually(false)]).collect()
     }
 
     fn declared_rules() -> Vec<Rule<Self>> {
