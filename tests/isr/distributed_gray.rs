@@ -8,6 +8,9 @@ use highwater_base::test_size::sized;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 
+const DEAF_LEADERS: [&str; 3] =
+    ["leader-sends-only", "leader-reaches-only-controller", "cut-controller-to-leader"];
+
 /// What `replay --trace` prints of a clean run that consists of its case.
 fn replayed(parameters: &Value) -> String {
     let folder = Folder::new();
@@ -52,8 +55,7 @@ fn each_rule_of_revision_4_ends_its_stalls() {
 #[test]
 fn revision_3_stalls_under_each_deaf_leader() {
     let search = "search --model isr:distributed --without stop-when-deaf,hand-over,join-in-turn";
-    for fault in ["leader-sends-only", "leader-reaches-only-controller", "cut-controller-to-leader"]
-    {
+    for fault in DEAF_LEADERS {
         let text =
             run(&format!("{search} --sequences 8 --stress recover,{fault},steady"), 1).text();
         assert!(text.contains("the controller, which still names node-1 as the leader"), "{text}");
@@ -62,8 +64,7 @@ fn revision_3_stalls_under_each_deaf_leader() {
 
 #[test]
 fn one_election_replaces_a_deaf_leader() {
-    for fault in ["leader-sends-only", "leader-reaches-only-controller", "cut-controller-to-leader"]
-    {
+    for fault in DEAF_LEADERS {
         for latency in 1..=3 {
             let case = format!("latency-{latency},{fault},wait-255,wait-255,lone-write");
             assert_eq!(elections(&json!({"stress": case})), 1, "{case}");

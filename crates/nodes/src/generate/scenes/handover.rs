@@ -51,13 +51,8 @@ impl Handover {
         if world.assignment(simulator)?.leader == Some(to.into()) {
             return Some(Vec::new());
         }
-        let mut plans = plans(simulator, world, to);
         let mut with_smaller_isr = None;
-        while !plans.is_empty() {
-            let plan = plans.swap_remove(rng.below(plans.len() as u32) as usize);
-            if !self.is_useful(&plan) {
-                continue;
-            }
+        for plan in drawn(plans(simulator, world, to), rng).filter(|it| self.is_useful(it)) {
             match caught(|| assignment_after(simulator, world, &plan)) {
                 // The search itself reports a panic.
                 Err(_) => return Some(plan),
@@ -90,17 +85,15 @@ pub(super) fn exclusion(
     let excludes = |after: Assignment| {
         after.epoch > before.epoch && after.leader.is_some() && !after.isr.contains(node.into())
     };
-    let mut plans = plans(simulator, world, node);
-    while !plans.is_empty() {
-        let plan = plans.swap_remove(rng.below(plans.len() as u32) as usize);
-        // The search itself reports a panic.
-        if caught(|| assignment_after(simulator, world, &plan).is_some_and(excludes))
-            .unwrap_or(true)
-        {
-            return Some(plan);
-        }
-    }
-    None
+    // The search itself reports a panic.
+    drawn(plans(simulator, world, node), rng).find(|plan| {
+        caught(|| assignment_after(simulator, world, plan).is_some_and(excludes)).unwrap_or(true)
+    })
+}
+
+/// The plans in a random order. Only those that are taken use a random number.
+fn drawn(mut plans: Vec<Vec<Step>>, rng: &mut Dice) -> impl Iterator<Item = Vec<Step>> {
+    (1..=plans.len() as u32).rev().map(move |left| plans.swap_remove(rng.below(left) as usize))
 }
 
 const fn command(step: &Step) -> Option<&Cow<'static, str>> {

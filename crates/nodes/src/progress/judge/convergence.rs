@@ -1,6 +1,7 @@
 //! The goal of recovery: all nodes run, and have the committed entries.
 
 use crate::api::log_view::{final_members, value_in};
+use crate::api::members::Members;
 use crate::world::{Simulator, World};
 use crate::{Id, LogView};
 use highwater_engine::collections::Set;
@@ -19,17 +20,19 @@ pub(crate) fn stuck(simulator: Simulator<'_>, world: &World) -> Set<Id> {
     if stuck.is_empty() {
         return stuck;
     }
-    let logs: Vec<_> =
-        Id::all(simulator.nodes).filter_map(|node| world.log(simulator, node)).collect();
-    let members = final_members(logs.iter());
+    let members = members(simulator, world);
     stuck.iter().filter(|&node| node == Id::CONTROLLER || members.has(node)).collect()
 }
 
 /// Whether the members that count have two sets of voters.
 pub(crate) fn changes_voters(simulator: Simulator<'_>, world: &World) -> bool {
+    members(simulator, world).is_joint()
+}
+
+fn members(simulator: Simulator<'_>, world: &World) -> Members {
     let logs: Vec<_> =
         Id::all(simulator.nodes).filter_map(|node| world.log(simulator, node)).collect();
-    final_members(logs.iter()).is_joint()
+    final_members(logs.iter())
 }
 
 /// A node, its epoch, whether it leads, and its ISR.

@@ -80,18 +80,15 @@ impl NodeFault {
         self.hears_no_replica() || self == Self::BrokenLink(Id::CONTROLLER, Direction::Incoming)
     }
 
-    /// The links that it cuts at `node`, each as its sender and its receiver.
+    /// The links that it cuts at `node`, each as its sender and its receiver. `CutOff` is a partition instead.
     pub fn cuts(self, node: Id, all: Set<Id>) -> Vec<[Id; 2]> {
         let others = all - [node].into();
         let (peers, direction) = match self {
-            Self::CutOff => (others, Direction::Both),
             Self::SendsOnly | Self::Deaf => (others, Direction::Incoming),
             Self::ReceivesOnly => (others, Direction::Outgoing),
             Self::ReachesOnlyController => (others - [Id::CONTROLLER].into(), Direction::Both),
             Self::BrokenLink(peer, direction) => ([peer].into(), direction),
-            Self::Down | Self::Restarts | Self::Paused | Self::Slow | Self::HungDisk => {
-                return Vec::new();
-            }
+            _ => return Vec::new(),
         };
         let outgoing = peers.iter().filter(|_| direction != Direction::Incoming);
         let incoming = peers.iter().filter(|_| direction != Direction::Outgoing);
