@@ -1,6 +1,7 @@
 //! A program's own features, situations, invariants and optional rules.
 
 use crate::support::command::{Folder, Printed};
+use highwater_base::text::shell_quoted;
 use predicates::str::contains;
 use serde_json::json;
 
@@ -128,4 +129,12 @@ fn further_epochs_go_with_their_claim() {
         let ended = Folder::new().command("search --sequences 1 --program").arg(program).assert();
         ended.code(2).stderr(contains(reason));
     }
+}
+
+#[test]
+fn the_default_of_an_option_stays_text() {
+    let option = json!({"name": "label", "help": "A text", "default": "a\u{9b}31m"});
+    let hello = shell_quoted(&format!("hello={}", json!({"options": [option]})));
+    let help = run(&Folder::new(), "search --help", &hello, 0);
+    assert!(help.contains("[default: a\\u{9b}31m]"), "{help}");
 }

@@ -51,30 +51,55 @@ impl fmt::Display for Opaque {
     }
 }
 
-/// Formats JSON like a Rust struct, as in `{ term: 1, role: "leader" }`, so that pictures can shorten it.
+/// Saved runs name messages by this text, so no key has quotes.
 impl fmt::Debug for Opaque {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let mut rest = &*self.text;
-        while let Some(first) = rest.chars().next() {
-            let (token, after) =
-                rest.split_at(if first == '"' { string_length(rest) } else { first.len_utf8() });
-            f.write_str(match first {
-                '"' if after.trim_start().starts_with(':') => &token[1..token.len() - 1],
-                '{' => "{ ",
-                '}' => " }",
-                ':' => ": ",
-                ',' => ", ",
-                ' ' => "",
-                _ => token,
-            })?;
-            rest = after;
-        }
-        Ok(())
+        write_as_struct(f, &self.text, |_| true)
     }
 }
 
-/// A value for pictures, without the tags by which a library marks types, as in `{"$tuple": [1, 2]}`.
-pub(crate) fn without_tags(value: Json) -> Json {
+/// The JSON of a state or a disk, for pictures.
+pub(crate) struct Shown(pub String);
+
+impl fmt::Debug for Shown {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let untagged = serde_json::from_str(&self.0).map(|it| without_tags(it).to_string());
+        // Other keys would look like several fields.
+        let is_bare = |key: &str| {
+            !key.is_empty() && key.chars().all(|it| it.is_alphanumeric() || "_-.:/$".contains(it))
+        };
+        write_as_struct(f, untagged.as_ref().unwrap_or(&self.0), is_bare)
+    }
+}
+
+/// Writes JSON like a Rust struct, as in `{ term: 1, role: "leader" }`, so that pictures can shorten it.
+fn write_as_struct(
+    f: &mut fmt::Formatter<'_>,
+    json: &str,
+    is_bare: fn(&str) -> bool,
+) -> fmt::Result {
+    let mut rest = json;
+    while let Some(first) = rest.chars().next() {
+        let (token, after) =
+            rest.split_at(if first == '"' { string_length(rest) } else { first.len_utf8() });
+        f.write_str(match first {
+            '"' if after.trim_start().starts_with(':') => {
+                Some(&token[1..token.len() - 1]).filter(|key| is_bare(key)).unwrap_or(token)
+            }
+            '{' => "{ ",
+            '}' => " }",
+            ':' => ": ",
+            ',' => ", ",
+            ' ' => "",
+            _ => token,
+        })?;
+        rest = after;
+    }
+    Ok(())
+}
+
+/// A value without the tags by which a library marks types, as in `{"$tuple": [1, 2]}`.
+fn without_tags(value: Json) -> Json {
     match value {
         // Python's library lists the pairs of a map whose keys are not texts.
         Json::Object(fields)
@@ -178,5 +203,21 @@ impl TryFrom<usize> for ValueNumber {
         index
             .map(|index| Self(Value::new(index)))
             .ok_or_else(|| format!("{number} is not a value: clients write 1 to {}", Value::COUNT))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use highwater_base::debug_text::differences;
+
+    #[test]
+    fn any_key_of_a_state_stays_one_key() {
+        for key in ["127.0.0.1:9092", "a: b", "a, b", "[0, 5)", "}", "\"", "a:", ""] {
+            let shown =
+                |it| format!("{:?}", Shown(serde_json::json!({key: it, "z": 5}).to_string()));
+            let all = differences(&shown(0), &shown(1));
+            assert!(matches!(&all[..], [[_, old, new]] if old == "0" && new == "1"), "{all:?}");
+        }
     }
 }

@@ -3,7 +3,7 @@
 use crate::config::Config;
 use crate::form::Form;
 use crate::hello::Claim;
-use crate::json::{Name, NodeNumber, Opaque, without_tags};
+use crate::json::{Name, NodeNumber, Opaque, Shown};
 use crate::program::{Link, Program, Question, program};
 use crate::reply::{Effect, Message, Reply, Sent, View, values};
 use crate::variants::Edge;
@@ -34,13 +34,8 @@ impl fmt::Display for Disk {
 
 impl fmt::Debug for Disk {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        untagged(&self.to_string()).fmt(f)
+        Shown(self.to_string()).fmt(f)
     }
-}
-
-fn untagged(text: &str) -> Opaque {
-    let json = serde_json::from_str(text).map(without_tags);
-    Opaque::new(&json.map_or_else(|_| text.to_owned(), |it| it.to_string()))
 }
 
 #[derive(Hash)]
@@ -143,7 +138,7 @@ impl Hash for Remote {
 impl fmt::Debug for Remote {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match &self.state {
-            Some(state) => write!(f, "Remote {:?}", untagged(&state.to_string())),
+            Some(state) => write!(f, "Remote {:?}", Shown(state.to_string())),
             None => f.write_str(self.view.summary.as_deref().unwrap_or("up")),
         }
     }

@@ -67,12 +67,18 @@ pub fn changes_of(name: &str, before: &str, after: &str) -> Option<String> {
     let mut parent = "";
     let each = all.iter().take(CHANGES_MAX).map(|[path, old, new]| {
         // Fields of one struct name it once.
-        let (own, last) = path.split_at(path.rfind('.').unwrap_or(0));
+        let (own, last) = path.split_at(last_dot(path).unwrap_or(0));
         let path = if std::mem::replace(&mut parent, own) == own { last } else { path };
         format!("{path}: {old} → {new}")
     });
     let each: Vec<_> = each.chain((all.len() > CHANGES_MAX).then(|| "…".into())).collect();
     (!each.is_empty()).then(|| each.join(", "))
+}
+
+/// The position of the last dot of a path that is not in a key.
+fn last_dot(path: &str) -> Option<usize> {
+    let is_in_key = |rest: &str| rest.matches(']').count() > rest.matches('[').count();
+    path.rmatch_indices('.').map(|(at, _)| at).find(|&at| !is_in_key(&path[at..]))
 }
 
 fn add_differences<'t>(
@@ -91,12 +97,12 @@ fn add_differences<'t>(
         && depth <= 2 * DEPTH_MAX
     {
         for (name, [one, other]) in pairs {
-            add_differences(
-                format!("{path}.{name}").trim_matches('.'),
-                [one, other],
-                depth + 1,
-                all,
-            );
+            let path = if name.contains('.') {
+                format!("{path}[{name}]")
+            } else {
+                format!("{path}.{name}")
+            };
+            add_differences(path.trim_matches('.'), [one, other], depth + 1, all);
         }
         return;
     }
@@ -166,6 +172,18 @@ mod tests {
     fn exact_differences_keep_the_names_of_variants() {
         let all = exact_differences("N { role: Follower }", "N { role: Leader { term: 1 } }");
         assert_eq!(all, [("role".into(), ["Follower", "Leader { term: 1 }"])]);
+    }
+
+    #[test]
+    fn a_key_with_dots_or_colons_stays_one_key() {
+        let changed = |key: &str| {
+            let [one, other] = [0, 1]
+                .map(|it| format!("N {{ m: M {{ seen: {{ {key}1: {it}, {key}2: {it} }} }} }}"));
+            changes_of("m", &one, &other).unwrap()
+        };
+        assert_eq!(changed("10.0.0.1:9"), "seen[10.0.0.1:91]: 0 → 1, seen[10.0.0.1:92]: 0 → 1");
+        assert_eq!(changed("host:9"), "seen.host:91: 0 → 1, .host:92: 0 → 1");
+        assert_eq!(changed("[::1]:9"), "seen.[::1]:91: 0 → 1, .[::1]:92: 0 → 1");
     }
 
     #[test]

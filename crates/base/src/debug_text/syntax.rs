@@ -109,7 +109,9 @@ impl<'t> Group<'t> {
     /// The fields of a struct or the entries of a map, each after its name; or the only field of a wrapper.
     pub(super) fn members(self) -> Option<Vec<(&'t str, &'t str)>> {
         let entry = |part: &&'t str| {
-            let (colon, _) = Layout::Compact.outermost(part).find(|&(_, letter)| letter == ':')?;
+            let colons = Layout::Compact.outermost(part).filter(|&(_, letter)| letter == ':');
+            // A key may have colons too, as an address does.
+            let (colon, _) = colons.min_by_key(|&(at, _)| !part[at..].starts_with(": "))?;
             Some((&part[..colon], part[colon + 1..].trim()))
         };
         match (self.open, &parts(self.inside)[..]) {

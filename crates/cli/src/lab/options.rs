@@ -5,7 +5,7 @@ use crate::lab::help::WHAT;
 use crate::lab::rules::require_apart;
 use crate::lab::{Failed, Lab, parse};
 use clap::{Arg, ArgAction, ArgMatches, Args};
-use highwater_base::text::expected;
+use highwater_base::text::{expected, harmless};
 use highwater_engine::model::{Checked, Fixed, Model, Parameter, Scope, with_rule, without};
 use highwater_engine::run::NO_PANIC;
 use highwater_engine::scenario::property_named;
@@ -108,7 +108,7 @@ fn options_of(registered: &AnyRegistration, is_shown: bool) -> Vec<ModelOption> 
             words: with_choices(one.help(), one.choices()),
             heading: format!("Options of {}", registered.family()),
             defaults: [&registered.model, &registered.strict, explored]
-                .map(|model| one.in_words(model)),
+                .map(|model| harmless(&one.in_words(model)).into_owned()),
         }),
     };
     registered.model.own_parameters().into_iter().map(option).collect()
