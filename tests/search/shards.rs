@@ -98,6 +98,15 @@ fn incomplete_or_damaged_shards_are_not_merged() {
     )));
     highwater().args(["report", "merge"]).arg(&one).assert().code(1).stderr(contains("incomplete"));
     let sound: Value = serde_json::from_slice(&std::fs::read(&one).unwrap()).unwrap();
+    let of_releases = [(&one, "80 ticks"), (&shard(2), "96 ticks")].map(|(file, bound)| {
+        let mut json: Value = serde_json::from_slice(&std::fs::read(file).unwrap()).unwrap();
+        json["coverage"]["not_applicable"] = serde_json::json!({"tighter bounds": bound});
+        let file = file.with_extension("edited");
+        std::fs::write(&file, json.to_string()).unwrap();
+        file
+    });
+    let mixed = highwater().args(["report", "merge"]).args(of_releases).assert().code(2);
+    mixed.stderr(contains("probably of different releases; run all shards with the same"));
     let refused = |damage: &dyn Fn(&mut Value), place: &str| {
         let mut damaged = sound.clone();
         damage(&mut damaged);

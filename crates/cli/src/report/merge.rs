@@ -13,6 +13,9 @@ use std::path::Path;
 /// A shard, and the file that it was read from.
 pub type Shard = (String, SearchResult);
 
+const REMEDY: &str =
+    "run all shards with the same options, release of Highwater and version of the model";
+
 /// Merges shards of one search. They must have the same options and different sequences. Shards after one that stopped
 /// at a violation are left out, since a single search would have stopped there too.
 ///
@@ -61,7 +64,7 @@ fn require_same_search(
     for (name, one, other) in parts {
         if one != other {
             return Err(format!(
-                "{other_file}: not a shard of the same search as {one_file}: its {name} is {other}, not {one}"
+                "{other_file}: not a shard of the same search as {one_file}: its {name} is {other}, not {one}; {REMEDY}"
             ));
         }
     }
@@ -107,7 +110,9 @@ fn add(
     add_numbers(&mut whole.coverage, &shard.coverage, "coverage")
         .and_then(|()| add_numbers(&mut whole.timing, &shard.timing, "timing"))
         .map_err(|json_path| {
-            format!("{file}: at {json_path}: not the kind of value that {before} has")
+            format!(
+                "{file}: at {json_path}: it differs from {before}, so they are probably of different releases; {REMEDY}"
+            )
         })?;
     if let (Some(seconds), operations) = (whole.timing["seconds"].as_f64(), whole.operations) {
         whole.timing["operations_per_second"] = json!(operations as f64 / seconds);
