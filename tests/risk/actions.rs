@@ -161,3 +161,18 @@ fn a_move_is_not_cancelled_if_a_new_replica_would_stay_eligible() {
         assert_eq!(actions.contains("Do not cancel it for t-0"), !is_safe, "{actions}");
     }
 }
+
+#[test]
+fn a_broker_that_is_being_added_is_awaited_unless_it_is_down() {
+    let folder = Folder::new();
+    folder.write("brokers", "ID HOST PORT STATE\n1 a 1 unfenced\n2 b 1 unfenced\n3 c 1 fenced\n");
+    for (isr, files, remedy) in [
+        ("1,2", "t", "-> wait for the move to broker 3 or"),
+        ("1,2", "t brokers", "-> bring broker 3 back or"),
+        ("1", "t", "-> bring broker 2 back + wait for the move to broker 3"),
+    ] {
+        let state = format!("1,2,3 Isr: {isr} Adding Replicas: 3 Removing Replicas: Elr:");
+        let text = folder.topic(USUAL, &state).run(&format!("risk {files}"), 0);
+        assert!(text.contains(remedy), "{text}");
+    }
+}

@@ -297,3 +297,22 @@ fn exempt_topics_are_named_and_not_checked() {
     assert!(folder.run("risk topics.txt --topic order", 2).contains("no described topic matches"));
     assert!(folder.run("risk topics.txt --exempt *", 2).contains("leaves no topic"));
 }
+
+#[test]
+fn a_topics_own_setting_decides_its_notes() {
+    let folder = Folder::new();
+    for (of_broker, own) in [
+        ("log.cleanup.policy=compact", "cleanup.policy=delete"),
+        ("log.flush.interval.ms=1000", "flush.ms=9223372036854775807"),
+        ("log.flush.interval.messages=1000", "flush.messages=9223372036854775807"),
+    ] {
+        // One broker that has the feature is enough for a note.
+        folder.write("1.properties", "node.id=1\nlog.cleanup.policy=delete\n");
+        folder.write("2.properties", format!("node.id=2\n{of_broker}\n"));
+        let notes = |configs| {
+            let report = folder.topic(configs, IN_SYNC).risk("t 1.properties 2.properties", 0);
+            texts(&report["notes"]).len()
+        };
+        assert_eq!([notes(""), notes(own)], [1, 0], "{of_broker}");
+    }
+}

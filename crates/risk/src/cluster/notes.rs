@@ -16,14 +16,17 @@ impl Cluster {
                 self.notes.push(format!("{text}: {}.", some_of(&names)));
             }
         };
-        note("Compaction is not modelled", &|_, it| it.is_compacted);
+        note("Compaction is not modelled", &|_, it| it.is_compacted == Some(true));
         note("Tiered storage is not modelled", &|_, it| it.is_tiered);
         note("Transactions are not modelled, and the cluster has used them", &|name, _| {
             name == "__transaction_state"
         });
         note(
             "A sync after a time or after several records comes too late for the newest",
-            &|_, it| it.flushes_later && it.flushes != Some(true),
+            &|_, it| {
+                it.flushes_by_count.max(it.flushes_by_time) == Some(true)
+                    && it.flushes != Some(true)
+            },
         );
         note("A reassignment is running, and its end is not modelled", &|name, _| {
             let topic = facts.topics.get(name);

@@ -94,7 +94,7 @@ impl Cluster {
         {
             match &config.origin {
                 Origin::Topic(name) => _ = described.insert(name.as_str(), config),
-                _ => of_brokers = of_brokers.or(config.durability),
+                _ => of_brokers = of_brokers.with_features_of(config.durability),
             }
         }
         let of_offsets = facts.configs.iter().filter_map(|it| it.offsets_acks).min();
@@ -161,7 +161,7 @@ impl Cluster {
                 acks: acks[side],
                 ..self.settings
             });
-            let features = listed.unwrap_or_default().or(own.unwrap_or_default()).or(of_brokers);
+            let features = own.unwrap_or_default().or(listed.unwrap_or_default()).or(of_brokers);
             all.insert(
                 name,
                 Topic {

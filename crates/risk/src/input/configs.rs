@@ -13,9 +13,10 @@ pub(crate) struct Durability {
     pub(crate) unclean_elections: Option<bool>,
     /// Whether `flush.messages` is 1.
     pub(crate) flushes: Option<bool>,
-    /// Whether records are synced after a time, or after several.
-    pub(crate) flushes_later: bool,
-    pub(crate) is_compacted: bool,
+    /// Whether records are synced after several.
+    pub(crate) flushes_by_count: Option<bool>,
+    pub(crate) flushes_by_time: Option<bool>,
+    pub(crate) is_compacted: Option<bool>,
     pub(crate) is_tiered: bool,
     pub(crate) is_throttled: bool,
 }
@@ -78,11 +79,13 @@ impl Durability {
             "flush.messages" | "log.flush.interval.messages" => {
                 let count = count(0)?;
                 self.flushes = Some(count <= 1);
-                self.flushes_later |= count > 1 && is_finite(count);
+                self.flushes_by_count = Some(count > 1 && is_finite(count));
             }
-            "flush.ms" | "log.flush.interval.ms" => self.flushes_later |= is_finite(count(0)?),
+            "flush.ms" | "log.flush.interval.ms" => {
+                self.flushes_by_time = Some(is_finite(count(0)?))
+            }
             "cleanup.policy" | "log.cleanup.policy" => {
-                self.is_compacted = value.contains("compact");
+                self.is_compacted = Some(value.contains("compact"));
             }
             "follower.replication.throttled.replicas" | "leader.replication.throttled.replicas" => {
                 self.is_throttled |= !value.is_empty();
@@ -99,10 +102,21 @@ impl Durability {
             min_insync_replicas: self.min_insync_replicas.or(fallback.min_insync_replicas),
             unclean_elections: self.unclean_elections.or(fallback.unclean_elections),
             flushes: self.flushes.or(fallback.flushes),
-            flushes_later: self.flushes_later || fallback.flushes_later,
-            is_compacted: self.is_compacted || fallback.is_compacted,
+            flushes_by_count: self.flushes_by_count.or(fallback.flushes_by_count),
+            flushes_by_time: self.flushes_by_time.or(fallback.flushes_by_time),
+            is_compacted: self.is_compacted.or(fallback.is_compacted),
             is_throttled: self.is_throttled || fallback.is_throttled,
             is_tiered: self.is_tiered || fallback.is_tiered,
+        }
+    }
+
+    /// The features that at least one of two brokers has.
+    pub(crate) fn with_features_of(self, other: Self) -> Self {
+        Self {
+            flushes_by_count: self.flushes_by_count.max(other.flushes_by_count),
+            flushes_by_time: self.flushes_by_time.max(other.flushes_by_time),
+            is_compacted: self.is_compacted.max(other.is_compacted),
+            ..self.or(other)
         }
     }
 }

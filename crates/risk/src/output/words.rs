@@ -184,15 +184,7 @@ pub(super) fn advice(
         all.filter(is_other).map(Partition::replicas).fold(grown, u8::min)
     };
     let words = |&change: &Change| match change {
-        Change::Restore => {
-            let mut ids = example.ids(example.missing());
-            if example.situation.observed.leader.is_none()
-                && !ids.iter().all(|id| cluster.up.contains(id))
-            {
-                ids.retain(|id| !cluster.up.contains(id));
-            }
-            format!("bring {} back", brokers_in_words(ids))
-        }
+        Change::Restore => restoration(cluster, example),
         Change::MinInsyncReplicas(count)
             if obstacle != Some(Obstacle::StopsWrites) && count >= fewest() =>
         {
@@ -203,6 +195,26 @@ pub(super) fn advice(
     };
     remedy.0.iter().map(words).collect::<Vec<_>>().join(" + ")
         + &obstacle.map_or(String::new(), |it| format!(" ({})", it.mark()))
+}
+
+/// What completes the ISR of a partition.
+fn restoration(cluster: &Cluster, partition: &Partition) -> String {
+    let has_leader = partition.situation.observed.leader.is_some();
+    let mut ids = partition.ids(partition.missing());
+    if !has_leader && !ids.iter().all(|id| cluster.up.contains(id)) {
+        ids.retain(|id| !cluster.up.contains(id));
+    }
+    let adding = partition.ids(partition.adding.unwrap_or_default());
+    let is_copying = |id: &u32| has_leader && adding.contains(id) && !cluster.down.contains(id);
+    let (copying, away): (Vec<_>, Vec<_>) = ids.into_iter().partition(is_copying);
+    let mut steps = Vec::new();
+    if !away.is_empty() {
+        steps.push(format!("bring {} back", brokers_in_words(away)));
+    }
+    if !copying.is_empty() {
+        steps.push(format!("wait for the move to {}", brokers_in_words(copying)));
+    }
+    steps.join(" + ")
 }
 
 fn remedies(details: &Details<'_>, remedies: &[Remedy]) -> String {
