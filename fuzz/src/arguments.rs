@@ -3,9 +3,17 @@
 use std::ffi::{OsStr, c_char};
 use std::path::{Path, PathBuf};
 
+/// libFuzzer has one of these options when it fills an empty folder from other inputs: under `cmin`, `coverage` and
+/// `-fork`.
+const FILLING: [&str; 4] = ["-merge=1", "-merge_inner=", "-set_cover_merge=1", "-features_dir="];
+
 /// Copies these seeds into an empty corpus, so that a plain `cargo fuzz run` starts from them. The corpus is the first
 /// folder on the command line: libFuzzer writes its finds there.
 pub fn plant(seeds: &str, extension: Option<&str>) {
+    let is_filling = |argument: &str| FILLING.iter().any(|it| argument.starts_with(it));
+    if std::env::args_os().any(|it| it.to_str().is_some_and(is_filling)) {
+        return;
+    }
     let Some(corpus) = places().find(|place| place.is_dir()) else {
         return;
     };
@@ -27,6 +35,12 @@ pub fn plant(seeds: &str, extension: Option<&str>) {
             eprintln!("{}: cannot be copied into the corpus: {error}", file.display());
         }
     }
+}
+
+/// Whether the command line has an input that libFuzzer has saved because it did not end.
+pub fn names_endless_input() -> bool {
+    let is_endless = |name: &str| name.contains("timeout-") || name.contains("oom-");
+    places().any(|it| it.file_name().and_then(OsStr::to_str).is_some_and(is_endless))
 }
 
 /// Files and folders on the command line.

@@ -5,7 +5,7 @@ mod arguments;
 mod mutators;
 mod protocol;
 
-pub use arguments::plant;
+pub use arguments::{names_endless_input, plant};
 pub use highwater_base::text::call_program;
 pub use mutators::{cross, mutate};
 pub use protocol::{from_environment, run_model};

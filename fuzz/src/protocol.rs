@@ -26,7 +26,8 @@ macro_rules! protocol_target {
 
         impl std::fmt::Debug for Input<'_> {
             fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-                f.write_str(&run(self.0).err().unwrap_or_else(|| format!("{:?}", self.0)))
+                let bug = if $crate::names_endless_input() { None } else { run(self.0).err() };
+                f.write_str(&bug.unwrap_or_else(|| format!("{:?}", self.0)))
             }
         }
 

@@ -255,6 +255,16 @@ fn fuzz_findings_become_scenarios() {
 }
 
 #[test]
+fn a_fuzzer_that_does_not_end_is_stopped() {
+    let place = Folder::new();
+    place.script("cargo", r#"case "$*" in *" run "*isr_ops*) exec sleep 3600;; esac"#);
+    let mut nightly = place.nightly(&["--shard", "2/2", "--sequences", "1"]);
+    let night = nightly.env("HIGHWATER_STEP_SECONDS", "2").assert().code(3);
+    night.stdout(contains("has not ended 4 s after its time"));
+    assert!(place.markdown().contains("| fuzz isr_ops | **NOT RUN** |"));
+}
+
+#[test]
 fn fuzz_targets_use_all_threads() {
     // Each target waits until all three have begun, for at most `tries` tries, and reports how many had.
     let begun = |threads: &str, tries: &str| {

@@ -61,3 +61,15 @@ fn violations_before_an_endless_step_are_kept() {
     let texts = ["FAILED ", "unfinished-", ".json: undecided"];
     expect_with(&[LIMIT], &format!("replay --regression {}", out.path().display()), 1, &texts);
 }
+
+#[test]
+fn an_endless_step_of_a_fuzz_input_is_reported() {
+    let (out, variables) = (tempfile::tempdir().unwrap(), [LIMIT, ("COURIER_BLOCKS_AT", "1")]);
+    let inputs = out.path().join("inputs");
+    expect_with(&[], &format!("corpus generate --model courier {}", inputs.display()), 0, &[]);
+    let files = highwater_base::files::files_in(&inputs).unwrap();
+    let files: Vec<_> = files.iter().map(|it| it.to_str().unwrap()).collect();
+    let line = line(&format!("corpus to-scenario --model courier {}", files.join(" ")), out.path());
+    let printed = expect_with(&variables, &line, 3, &["has not ended in 1 s"]);
+    assert_eq!(unfinished(&printed).1.last().unwrap()["op"], "write");
+}

@@ -16,6 +16,7 @@ from typing import Any
 
 # Rustdoc's JSON is unstable, so `require_sensitivity` tests that it is understood.
 FLAGS = ["-Zunstable-options", "--output-format=json", "--document-hidden-items", "-Awarnings"]
+# RUSTC_BOOTSTRAP also turns on the nightly code of some dependencies.
 ENVIRONMENT = os.environ | {"RUSTC_BOOTSTRAP": "1", "RUSTDOCFLAGS": " ".join(FLAGS)}
 SAMPLE = "pub enum E { A(u8), } pub struct S { pub a: u8, } pub trait T { fn a(); }"
 BREAKS = [

@@ -9,7 +9,7 @@ use highwater_base::files::{files_in, name_of, replace};
 use highwater_base::parallel;
 use highwater_base::text::{counted, shell_quoted};
 use highwater_engine::model::Checked;
-use highwater_engine::watch::PanicWords;
+use highwater_engine::watch::{PanicWords, step_limit};
 use highwater_fuzzing::{FuzzTarget, MODEL_VARIABLE, OUT_VARIABLE};
 use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
@@ -83,6 +83,11 @@ fn share(night: Duration, target: FuzzTarget, targets: usize, workers: usize) ->
     (fuzzing * target.quarters * workers as u32 / 4).min(fuzzing)
 }
 
+/// How long a target may run beyond its share. libFuzzer times only inputs, but a mutator or `init` can block too.
+fn overtime() -> Duration {
+    Duration::from_secs(step_limit().0.saturating_mul(2))
+}
+
 /// Statistics printed by libFuzzer.
 #[derive(Default)]
 struct Stats {
@@ -134,6 +139,15 @@ impl<M: Checked> Fuzzing<'_, M> {
             new.retain(|file| !earlier.contains(file) || names_artifact(&log, file));
             new.retain(|file| !known.contains(file));
             new.iter().try_for_each(|artifact| self.note(target, artifact, &log))?;
+            if status.is_none() && (journal.proceed)() {
+                let why = format!(
+                    "has not ended {} s after its time, and was stopped: see {}. If it is only slow, raise \
+                     HIGHWATER_STEP_SECONDS",
+                    overtime().as_secs(),
+                    log_file.display()
+                );
+                return Ok((Ending::NotRun, why));
+            }
             let is_known_again = new.is_empty() && log.lines().any(is_of_an_artifact);
             let failure = status.filter(|status| !status.success() && !is_known_again);
             if let Some(status) = failure.filter(|_| new.is_empty()) {
@@ -175,8 +189,10 @@ impl<M: Checked> Fuzzing<'_, M> {
         // The nightly run shrinks the artifacts itself.
         cargo.env(OUT_VARIABLE, "");
         cargo.env(MODEL_VARIABLE, night.model.title());
-        cargo_fuzz::run(&mut cargo, self.journal.proceed)
-            .map_err(|error| NightlyError::new("cargo", error))
+        let started = Instant::now();
+        let limit = time.saturating_add(overtime());
+        let proceed = || started.elapsed() < limit && (self.journal.proceed)();
+        cargo_fuzz::run(&mut cargo, &proceed).map_err(|error| NightlyError::new("cargo", error))
     }
 
     /// Records a file that libFuzzer saved: as a scenario if its operations violate a property, else unchanged.

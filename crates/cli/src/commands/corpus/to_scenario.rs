@@ -12,6 +12,7 @@ use highwater_engine::model::Checked;
 use highwater_engine::run::{Scenario, run};
 use highwater_engine::scenario::{Expectation, ScenarioFile};
 use highwater_engine::search::shrink::{Shrinker, Target};
+use highwater_engine::watch;
 use highwater_registry::Registration;
 use highwater_render::Picture;
 use std::path::{Path, PathBuf};
@@ -23,7 +24,7 @@ Each file expects the result that its input had: clean, or the first violation. 
 nothing. The rules are those that the input names, unless options change them. Most models store no configuration in an
 input: give the options with which it was written.
 
-Exit code 0 if all were written, 2 for bad input.
+Exit code 0 if all were written, 2 for bad input, 3 if a step does not end; the run up to that step is then saved.
 
 Examples:
   highwater corpus to-scenario fuzz/artifacts/TARGET/crash-* --shrink
@@ -48,6 +49,9 @@ impl ToScenario {
         registered: &Registration<M>,
         given: &ModelArguments,
     ) -> Result<Exit, Failed> {
+        // An input may be one on which the fuzzer has timed out.
+        watch::trail_all_runs(true);
+        watch::save_unfinished_in(&self.out);
         let asked_for = given.asked_for(&registered.strict)?;
         let read = |file: &PathBuf| inputs::read(registered, asked_for.as_ref(), file);
         let inputs = self.files.iter().map(read).collect::<Result<Vec<_>, Failed>>()?;

@@ -3,16 +3,19 @@
 //! They are the step's kind, its node, and in two bytes its index among the possible steps of that kind at that node.
 //! So a mutation changes one step, and the later ones keep their meaning.
 
+mod draft;
 mod header;
 
 use crate::step::{self, OPTIONAL};
 use crate::world::{Effects, Simulator, World};
 use crate::{Node, Nodes, Step, generate};
+use draft::{Draft, Record, drafted};
 use highwater_base::dice::Dice;
 use highwater_engine::bytes::Codec;
 use highwater_engine::model::{Kind, Model, Operation, Outcome};
 use highwater_engine::run::{Scenario, caught};
 use highwater_engine::search::SequenceOptions;
+use highwater_engine::watch::{is_trailed, watched};
 use highwater_fuzzing::{Records, variant};
 use std::borrow::Cow;
 
@@ -67,6 +70,8 @@ impl<N: Node> Nodes<N> {
 
     /// Mutates a fuzz input of this model, for `libfuzzer_sys::fuzz_mutator!`. Usually it cuts the run, and continues
     /// as a search would. Returns the new size.
+    ///
+    /// Under `cargo fuzz`, a mutant ends with a step that does not end, so that libFuzzer's `-timeout` saves it.
     pub fn mutate(&self, data: &mut [u8], size: usize, max_size: usize, seed: u32) -> usize {
         let mut dice = Dice::new(seed.into(), 1);
         if dice.chance(1, BLIND_ONE_IN) {
@@ -78,8 +83,9 @@ impl<N: Node> Nodes<N> {
         let mut header = Vec::new();
         if self.setup.fuzzes_parameters {
             // The target reports a node that panics at its start.
+            let draw = |dice: &mut Dice| caught(|| generate::configuration(&target, dice));
             if dice.chance(1, RECONFIGURED_ONE_IN)
-                && let Ok(drawn) = caught(|| generate::configuration(&target, &mut dice))
+                && let Ok(drawn) = watched(|| "the start of a node".into(), || draw(&mut dice))
             {
                 model = Cow::Owned(drawn);
                 run = &[];
@@ -94,25 +100,36 @@ impl<N: Node> Nodes<N> {
         // Half of the longest run of a search is kept at most, and half is new.
         let kept = dice.below((input.records.len() as u32).min(longest / 2) + 1);
         input.records.truncate(kept as usize);
-        // The target reports a panic, with the steps up to there.
-        let _ = caught(|| continue_run(&model, &mut input, dice));
+        let room = max_size.saturating_sub(header.len() + 1) / size_of::<Record>();
+        let (model, prefix) = (model.into_owned(), input.clone());
+        input.records = drafted(room.min(STEPS_MAX), move |draft| {
+            continue_run(&model, &prefix, draft, dice);
+        });
         store(header, &input, data, max_size)
     }
 }
 
-/// Appends scenes to an input.
-fn continue_run<N: Node>(model: &Nodes<N>, input: &mut Records<1>, mut dice: Dice) -> Option<()> {
-    let (scenario, mut world) = played(model, input)?;
+/// Writes the steps of `prefix` into the draft, and then scenes.
+fn continue_run<N: Node>(
+    model: &Nodes<N>,
+    prefix: &Records<1>,
+    draft: &Draft,
+    mut dice: Dice,
+) -> Option<()> {
+    let (scenario, mut world) = played(model, prefix, &|record| draft.push(record))?;
     let length = dice.within(&model.setup.lengths).div_ceil(2);
     let options = SequenceOptions { operations: length..=length, ..SequenceOptions::default() };
     let last = scenario.operations.last().and_then(Step::node);
     let mut next = generate::continuation(model.simulator(), &options, last, dice);
     let mut steps = Vec::new();
-    while input.records.len() < STEPS_MAX {
+    loop {
         let mut step = next(&world)?;
         let kind = step.kind();
         let host_index = step.node().map_or(0, |node| model.setup.host_index(node));
+        // Listing the choices of a step runs its node too.
+        draft.push([kind.0 as u8, host_index as u8, 0, 0])?;
         candidates(model.simulator(), &world, kind, host_index, &mut steps);
+        draft.pop();
         // A search draws any byte as a choice, and longer waits than an input has.
         let choice = step.choice_mut().map_or(0, std::mem::take);
         let is_alike = |&index: &usize| {
@@ -124,10 +141,9 @@ fn continue_run<N: Node>(model: &Nodes<N>, input: &mut Records<1>, mut dice: Dic
         let index = alike.get(usize::from(choice) % alike.len().max(1)).copied();
         let Some(index) = index.or(steps.len().checked_sub(1)) else { continue };
         let [low, high] = u16::try_from(index).ok()?.to_le_bytes();
-        input.records.push([kind.0 as u8, host_index as u8, low, high]);
+        draft.push([kind.0 as u8, host_index as u8, low, high])?;
         world.apply(model.simulator(), &steps[index], &mut Effects::default(), None);
     }
-    Some(())
 }
 
 /// Copies the bytes that fit, and returns their number.
@@ -162,39 +178,48 @@ fn candidates(
     world.add_choices(simulator, steps, 0);
 }
 
-/// The run of an input, and its last state.
-fn played<N: Node>(model: &Nodes<N>, input: &Records<1>) -> Option<(Scenario<Nodes<N>>, World)> {
+/// The run of an input, and its last state. `announce` gets each record before its step, and may end the run.
+fn played<N: Node>(
+    model: &Nodes<N>,
+    input: &Records<1>,
+    announce: &dyn Fn(Record) -> Option<()>,
+) -> Option<(Scenario<Nodes<N>>, World)> {
     let started = [input.settings[0].into(), 0]
         .into_iter()
-        .find_map(|start| Some((start, model.start(start)?.world)));
-    let (start, mut world) = started?;
+        .find_map(|start| Some((start, model.start(start)?)));
+    let (start, mut cluster) = started?;
     let mut operations = Vec::new();
     let mut steps = Vec::new();
-    for &[code, node, low, high] in &input.records {
+    for &record in &input.records {
+        announce(record)?;
+        let [code, node, low, high] = record;
         let kind = match kind_of(model.simulator(), code) {
-            step::DELIVER if world.simulation.is_some() => step::TICK,
+            step::DELIVER if cluster.world.simulation.is_some() => step::TICK,
             kind => kind,
         };
-        candidates(model.simulator(), &world, kind, node.into(), &mut steps);
+        candidates(model.simulator(), &cluster.world, kind, node.into(), &mut steps);
         if steps.is_empty() {
             continue;
         }
         let step = steps.swap_remove(usize::from(u16::from_le_bytes([low, high])) % steps.len());
-        let outcome =
-            caught(|| world.apply(model.simulator(), &step, &mut Effects::default(), None));
+        let outcome = caught(|| cluster.apply(model, &step, &mut Effects::default(), None));
         operations.push(step);
         // Running the scenario reports a panic or a limit.
         if outcome != Ok(Outcome::Applied(())) {
             break;
         }
     }
-    Some((Scenario { model: model.clone(), start, operations }, world))
+    Some((Scenario { model: model.clone(), start, operations }, cluster.world))
 }
 
 impl<N: Node> Codec<Nodes<N>> for StepBytes {
     fn decode(&self, model: &Nodes<N>, bytes: &[u8]) -> Result<Scenario<Nodes<N>>, String> {
         let (model, run) = header::read(model, bytes)?;
-        Ok(played(&model, &split(run)).ok_or("the model has no initial state")?.0)
+        let play = || played(&model, &split(run), &|_| Some(()));
+        // The trail covers the steps, but not the listing of their choices.
+        let played =
+            if is_trailed() { watched(|| "a step of a fuzz input".into(), play) } else { play() };
+        Ok(played.ok_or("the model has no initial state")?.0)
     }
 
     fn encode(&self, scenario: &Scenario<Nodes<N>>) -> Result<Vec<u8>, String> {
