@@ -2,11 +2,12 @@
 //!
 //! `docs/reference/performance.md` describes the method. It reads processor time with `getrusage`, so it requires Unix.
 
+mod gate;
 mod peers;
 mod program;
 mod table;
 
-use clap::Parser;
+use clap::{ArgGroup, Parser};
 use nix::sys::resource::{UsageWho, getrusage};
 use nix::sys::time::TimeValLike;
 use peers::Peer;
@@ -20,6 +21,7 @@ const MISSES_MAX: usize = 3;
 
 /// Measure how soon `search` finds known bugs. Paths start at the root of the repository.
 #[derive(Parser)]
+#[command(group = ArgGroup::new("gate").conflicts_with_all(["seeds", "limit", "peer"]))]
 struct Options {
     /// Measure only the bugs with this text in their name
     filter: Option<String>,
@@ -38,18 +40,24 @@ struct Options {
     /// Pass these options to `search`, as in '--profile calm'
     #[arg(long, value_name = "OPTIONS", allow_hyphen_values = true)]
     search: Option<String>,
-    /// Limit runs instead of time, and exit with 1 if a median exceeds the recorded one by more than a quarter
-    #[arg(long, conflicts_with = "limit")]
+    /// Compare the runs with the records of the table, and exit with 1 if they are clearly more, or fewer
+    #[arg(long, group = "gate")]
     check: bool,
+    /// Measure each bug that has a record, and replace that. For a new bug, first enter an estimate
+    #[arg(long, group = "gate")]
+    record: bool,
+    /// Derive the seeds of --check or --record from this number
+    #[arg(long, value_name = "N", default_value_t = 0, requires = "gate")]
+    seed: u64,
     /// Measure this instead of `search`, on the bugs that it can express
-    #[arg(long, conflicts_with_all = ["programs", "search", "check"])]
+    #[arg(long, conflicts_with_all = ["programs", "search"])]
     peer: Option<Peer>,
     /// Cargo passes this.
     #[arg(long = "bench", hide = true)]
     _bench: bool,
 }
 
-type Result<T> = std::result::Result<T, Box<dyn std::error::Error>>;
+type Result<T> = std::result::Result<T, Box<dyn std::error::Error + Send + Sync>>;
 
 /// A search for one bug with a seed. It returns `None` for a miss.
 type Search = Box<dyn Fn(u64) -> Result<Option<Finding>>>;
@@ -72,23 +80,24 @@ struct Medians {
 }
 
 impl Options {
-    /// The search for a bug; `None` if the peer cannot express it, or if `--check` has nothing to compare with.
-    fn search_for(&self, bug: &Bug) -> Result<Option<Search>> {
-        if let Some(peer) = self.peer {
-            return Ok(peer.search(bug, self.limit));
-        }
-        let limit = match (self.check, bug.runs) {
-            (false, _) => format!("--for={}", humantime::format_duration(self.limit)),
-            // Counts are deterministic, so only a change of the search or of a model can exceed this.
-            (true, Some(recorded)) => format!("--sequences={}", recorded + recorded.div_ceil(4)),
-            (true, None) => return Ok(None),
-        };
+    /// The program that has a bug, and the arguments of its search.
+    fn command_for(&self, bug: &Bug) -> Result<(PathBuf, Vec<String>)> {
         let further = self.search.iter().flat_map(|it| it.split_whitespace()).map(String::from);
         let arguments: Vec<_> = bug.arguments.iter().cloned().chain(further).collect();
         let program = match &self.programs {
             Some(folder) => folder.join(&bug.program),
             None => program::build(&bug.program)?,
         };
+        Ok((program, arguments))
+    }
+
+    /// The search for a bug; `None` if the peer cannot express it.
+    fn search_for(&self, bug: &Bug) -> Result<Option<Search>> {
+        if let Some(peer) = self.peer {
+            return Ok(peer.search(bug, self.limit));
+        }
+        let limit = format!("--for={}", humantime::format_duration(self.limit));
+        let (program, arguments) = self.command_for(bug)?;
         Ok(Some(Box::new(move |seed| program::search(&program, &arguments, &limit, seed))))
     }
 
@@ -98,7 +107,7 @@ impl Options {
         for seed in 0..self.seeds {
             found.extend(search(seed)?);
             tried += 1;
-            if found.is_empty() && tried == MISSES_MAX && !self.check {
+            if found.is_empty() && tried == MISSES_MAX {
                 break;
             }
         }
@@ -118,7 +127,7 @@ impl Options {
             "| {} | {} | {} | {} | {found} of {tried}{} | {} | {} |",
             bug.name,
             runs.map_or("miss".into(), |it| it.to_string()),
-            number(bug.runs),
+            bug.runs.map_or(String::new(), |it| it.to_string()),
             seconds.map_or("miss".into(), |it| format!("{it:.3}")),
             if (tried as u64) < self.seeds { ", others skipped" } else { "" },
             number(steps),
@@ -141,48 +150,51 @@ fn processor_seconds(who: UsageWho) -> f64 {
 
 fn run(options: &Options) -> Result<ExitCode> {
     std::env::set_current_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/.."))?;
-    rayon::ThreadPoolBuilder::new().num_threads(1).build_global()?;
     let mut bugs = table::read(&options.table)?;
     bugs.retain(|bug| options.filter.as_ref().is_none_or(|filter| bug.name.contains(filter)));
+    if options.check {
+        gate::check(options, &bugs)
+    } else if options.record {
+        gate::record(options, &bugs)
+    } else {
+        measure_all(options, &bugs)
+    }
+}
+
+fn measure_all(options: &Options, bugs: &[Bug]) -> Result<ExitCode> {
+    rayon::ThreadPoolBuilder::new().num_threads(1).build_global()?;
     println!("| bug | runs | recorded runs | seconds | seeds that find it | steps | known steps |");
     println!("|-|-:|-:|-:|-:|-:|-:|");
-    let [mut missed, mut omitted, mut failed] = [const { Vec::new() }; 3];
+    let mut missed = 0;
+    let mut failed = Vec::new();
     let mut times = Vec::new();
-    for bug in &bugs {
+    for bug in bugs {
         match options.measure(bug) {
             Ok(Some(medians)) => {
                 options.print(bug, &medians);
                 times.push(medians.seconds.unwrap_or(options.limit.as_secs_f64()));
-                missed.extend(medians.runs.is_none().then_some(bug.name.as_str()));
+                missed += usize::from(medians.runs.is_none());
             }
-            Ok(None) => omitted.push(bug.name.as_str()),
+            Ok(None) => {}
             Err(why) => {
                 eprintln!("error: {}: {why}", bug.name);
                 failed.push(bug.name.as_str());
             }
         }
     }
-    let list = |heading: &str, names: &[&str]| {
-        if !names.is_empty() {
-            println!("\n{heading}: {}.", names.join(", "));
-        }
-    };
-    if options.check {
-        list("WORSE than the recorded runs by more than a quarter", &missed);
-        list("Not checked, since no runs are recorded", &omitted);
-    } else if !times.is_empty() {
-        let mean = (times.iter().map(|it| it.ln()).sum::<f64>() / times.len() as f64).exp();
-        let (all, missed, limit) =
-            (times.len(), missed.len(), humantime::format_duration(options.limit));
-        println!(
-            "\nGeometric mean: {mean:.3} s. Bugs: {all}. Misses, which count as {limit}: {missed}."
-        );
+    if !failed.is_empty() {
+        println!("\nNOT MEASURED because of an error: {}.", failed.join(", "));
     }
-    list("NOT MEASURED because of an error", &failed);
     if times.is_empty() {
         return Err(format!("no bug of {} was measured", options.table.display()).into());
     }
-    Ok(if failed.is_empty() { u8::from(options.check && !missed.is_empty()) } else { 2 }.into())
+    println!(
+        "\nGeometric mean: {:.3} s. Bugs: {}. Misses, which count as {}: {missed}.",
+        gate::geometric_mean(&times),
+        times.len(),
+        humantime::format_duration(options.limit)
+    );
+    Ok(if failed.is_empty() { 0 } else { 2 }.into())
 }
 
 fn main() -> ExitCode {

@@ -47,6 +47,19 @@ pub(crate) fn build(name: &str) -> Result<PathBuf> {
         .ok_or(format!("cargo cannot build {name}"))?)
 }
 
+/// The runs to the first violation, without the time that shrinking takes.
+pub(crate) fn runs(
+    program: &Path,
+    arguments: &[String],
+    limit: &str,
+    seed: u64,
+) -> Result<Option<u64>> {
+    let mut arguments = arguments.to_vec();
+    arguments.retain(|it| !it.starts_with("--shrink-for="));
+    arguments.push("--shrink-for=1ms".into());
+    Ok(search(program, &arguments, limit, seed)?.map(|it| it.runs))
+}
+
 /// A search reports only one kind of violation of its last round, which may not be the first. That can multiply a small
 /// count, so the runs before it are searched again.
 pub(crate) fn search(

@@ -1,7 +1,15 @@
 //! Reads a table of known bugs, such as `bugs.tsv`.
 
 use crate::Result;
+use std::num::NonZeroU64;
 use std::path::Path;
+use std::str::FromStr;
+
+/// The seeds of a check, unless a row gives fewer.
+const BATCH: u64 = 10;
+
+/// The index of the recorded runs in a row.
+const RUNS_COLUMN: usize = 4;
 
 pub(crate) struct Bug {
     pub(crate) name: String,
@@ -10,8 +18,10 @@ pub(crate) struct Bug {
     pub(crate) arguments: Vec<String>,
     /// The length of a handwritten or certified scenario.
     pub(crate) steps: Option<u64>,
-    /// The recorded median of runs to the first finding.
-    pub(crate) runs: Option<u64>,
+    /// The recorded geometric mean of runs to the first finding.
+    pub(crate) runs: Option<f64>,
+    /// The number of seeds of a check. A record has four times as many.
+    pub(crate) batch: u64,
 }
 
 pub(crate) fn read(file: &Path) -> Result<Vec<Bug>> {
@@ -22,13 +32,32 @@ pub(crate) fn read(file: &Path) -> Result<Vec<Bug>> {
         .collect()
 }
 
+/// Replaces the recorded runs of one bug.
+pub(crate) fn record(file: &Path, name: &str, runs: f64) -> Result<()> {
+    let runs = if runs < 100.0 { format!("{runs:.1}") } else { format!("{runs:.0}") };
+    let text = std::fs::read_to_string(file)?;
+    let rows = text.lines().map(|row| {
+        let mut columns: Vec<_> = row.split('\t').collect();
+        if columns[0] == name {
+            columns[RUNS_COLUMN] = &runs;
+        }
+        columns.join("\t") + "\n"
+    });
+    Ok(std::fs::write(file, rows.collect::<String>())?)
+}
+
+fn number<T: FromStr>(text: &str) -> Result<Option<T>> {
+    let number = (text != "-").then(|| text.parse()).transpose();
+    number.map_err(|_| format!("expected a number or `-`, not `{text}`").into())
+}
+
 fn parse(row: &str) -> Result<Bug> {
-    let [name, program, arguments, steps, runs] = row.split('\t').collect::<Vec<_>>()[..] else {
+    let mut columns: Vec<_> = row.split('\t').collect();
+    if columns.len() == RUNS_COLUMN + 1 {
+        columns.push("-");
+    }
+    let [name, program, arguments, steps, runs, batch] = columns[..] else {
         return Err("expected name, program, arguments, steps and runs, with tabs between".into());
-    };
-    let number = |text: &str| {
-        let number = (text != "-").then(|| text.parse()).transpose();
-        number.map_err(|_| format!("expected a number or `-`, not `{text}`"))
     };
     Ok(Bug {
         name: name.into(),
@@ -36,5 +65,6 @@ fn parse(row: &str) -> Result<Bug> {
         arguments: arguments.split_whitespace().filter(|&it| it != "-").map(Into::into).collect(),
         steps: number(steps)?,
         runs: number(runs)?,
+        batch: number(batch)?.map_or(BATCH, NonZeroU64::get),
     })
 }
