@@ -8,8 +8,8 @@ use highwater::scenario::Finding;
 use highwater::search::shrink::{Shrinker, Target};
 use proptest::prelude::*;
 use proptest::test_runner::{Config, RngSeed, TestError, TestRunner};
-use std::cell::{Cell, RefCell};
-use std::collections::BTreeMap;
+use std::cell::RefCell;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 
@@ -63,26 +63,59 @@ fn counterexample<M: Checked>(
     if config.rng_seed == RngSeed::Random {
         config.rng_seed = RngSeed::Fixed(0);
     }
+    let forked =
+        config.fork().then(|| forked_counterexample(&config, scenarios, invariants)).flatten();
+    // Child processes draw other cases, and their counts are lost. So the usual cases run too.
+    config.fork = false;
+    config.timeout = 0;
     let tested = RefCell::new(BTreeMap::new());
-    let undecided = Cell::new(0);
+    let undecided = RefCell::new(Vec::new());
     let result = TestRunner::new(config).run(scenarios, |case| {
         let verdict = run(&case, invariants);
         for invariant in case.model.properties().into_iter().filter(|&it| invariants.contains(it)) {
             *tested.borrow_mut().entry(invariant.name()).or_insert(0) +=
                 verdict.tested[invariant.index()];
         }
-        if !verdict.undecided.is_empty() {
-            undecided.set(undecided.get() + 1);
+        if !verdict.is_clean() {
+            undecided.borrow_mut().push(verdict.halted);
         }
         prop_assert!(verdict.failures.is_empty());
         Ok(())
     });
     let tested = tested.into_inner();
+    let undecided = undecided.into_inner();
     match result {
-        Ok(()) if undecided.get() > 0 => panic!("{} runs are undecided", undecided.get()),
+        Ok(()) if forked.is_some() => forked,
+        Ok(()) if !undecided.is_empty() => {
+            let limits: BTreeSet<_> = undecided.iter().flatten().collect();
+            panic!("{} runs are undecided; the limits that they reach: {limits:?}", undecided.len())
+        }
         Ok(()) if tested.values().min() >= Some(&TESTED_MIN) => None,
         Err(TestError::Fail(_, case)) => Some(case),
         other => panic!("an invariant was tested too seldom: {tested:?}, {other:?}"),
+    }
+}
+
+/// The same in child processes, as `PROPTEST_FORK` and `PROPTEST_TIMEOUT` ask.
+fn forked_counterexample<M: Checked>(
+    config: &Config,
+    scenarios: &impl Strategy<Value = Scenario<M>>,
+    invariants: Selection,
+) -> Option<Scenario<M>> {
+    // proptest starts the test again by its path, and drops the name of the crate.
+    let name = format!("crate::{}", std::thread::current().name().unwrap());
+    let config = Config { test_name: Some(name.leak()), ..config.clone() };
+    let result = TestRunner::new(config).run(scenarios, |case| {
+        prop_assert!(run(&case, invariants).failures.is_empty());
+        Ok(())
+    });
+    match result {
+        Ok(()) => None,
+        Err(TestError::Fail(why, case)) => {
+            assert!(!run(&case, invariants).failures.is_empty(), "{why}: {case:?}");
+            Some(case)
+        }
+        Err(error) => panic!("{error}"),
     }
 }
 

@@ -30,7 +30,14 @@ proptest! {
 
 /// Lets proptest find and shrink a violation of `invariant`.
 fn find(invariant: InvariantId) -> Scenario<IsrModel> {
-    let config = Config { cases: 20_000, failure_persistence: None, ..Config::default() };
+    // The cases are fixed, and a child process would draw others.
+    let config = Config {
+        cases: 20_000,
+        fork: false,
+        timeout: 0,
+        failure_persistence: None,
+        ..Config::default()
+    };
     let rng = TestRng::deterministic_rng(RngAlgorithm::ChaCha);
     let result = TestRunner::new_with_rng(config, rng).run(&scenario(1..=30), |case| {
         let verdict = run(&case, Selection::only(invariant));

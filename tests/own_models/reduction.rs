@@ -154,8 +154,10 @@ fn compare_random_models(seed: u8) {
     let counts = [const { Cell::new(0) }; 3];
     let count = |one: usize, happens: bool| counts[one].set(counts[one].get() + u32::from(happens));
     let rng = TestRng::from_seed(RngAlgorithm::ChaCha, &[seed; 32]);
+    let cases = sized(100, 1_000);
+    // The counts of a child process would be lost.
     let config =
-        Config { cases: sized(100, 1_000), failure_persistence: None, ..Config::default() };
+        Config { cases, fork: false, timeout: 0, failure_persistence: None, ..Config::default() };
     let result = TestRunner::new_with_rng(config, rng).run(
         &(variables(), proptest::option::of(1..=8)),
         |(model, bound)| {

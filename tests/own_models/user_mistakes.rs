@@ -299,3 +299,22 @@ fn tests_of_broken_models_fail() {
         fails(&|| highwater::strategy::check(&counter(mistake), 1..=20), text);
     }
 }
+
+#[test]
+fn a_property_test_obeys_the_seed_of_proptest() {
+    const NAME: &str = "user_mistakes::a_property_test_obeys_the_seed_of_proptest";
+    let seed = std::env::var("PROPTEST_RNG_SEED").ok();
+    let model = Counter { mistake: "hash-omits", ..Counter::default() };
+    let report = caught(|| highwater::strategy::check(&model, 1..=20)).unwrap_err();
+    let found = format!("\"seed\":{},", seed.as_deref().unwrap_or("0"));
+    assert!(report.replace(' ', "").contains(&found), "{report}");
+    // proptest reads its variables once in a process.
+    if seed.is_none() {
+        let mut again = Command::new(std::env::current_exe().unwrap());
+        again
+            .timeout(Duration::from_secs(600))
+            .env("PROPTEST_RNG_SEED", "7")
+            .args(["--exact", NAME]);
+        again.assert().success().stdout(predicates::str::contains(" 1 passed"));
+    }
+}

@@ -8,8 +8,6 @@ use highwater_engine::search::{Campaign, Ended, Source, Stop, Tally, shrink_all}
 use highwater_render::{Picture, TEXT_WIDTH};
 use std::path::Path;
 
-pub(crate) const SEED: u64 = 0;
-
 /// Number of sequences that run twice, to test that the model is deterministic and that refusals change nothing.
 const REPEATED: u64 = 256;
 
@@ -31,13 +29,14 @@ pub(crate) fn require_usable<M: Checked>(model: &M) {
 pub(crate) fn search<M: Checked>(
     model: &M,
     source: &impl Source<M>,
+    seed: u64,
     sequences: u64,
     folder: Option<&Path>,
 ) -> Result<Tally, String> {
     let (selection, title) = (model.usual(), model.title());
     for sequence in 0..sequences.min(REPEATED) {
         // The search reports panics. A `Hash` may omit what does not matter.
-        let breach = caught(|| first_breach(&source.draw(SEED, sequence, Vec::new()), selection));
+        let breach = caught(|| first_breach(&source.draw(seed, sequence, Vec::new()), selection));
         if let Ok(Some(breach)) = breach
             && breach.promise != Promise::IdentityIsEquality
         {
@@ -45,13 +44,12 @@ pub(crate) fn search<M: Checked>(
         }
     }
     let (range, stop) = (0..sequences, Stop::AtFirstViolation);
-    let campaign =
-        Campaign { source, seed: SEED, range, selection, stop, check_determinism: false };
+    let campaign = Campaign { source, seed, range, selection, stop, check_determinism: false };
     let results = campaign.run::<M>(|| true, |_| ());
     if let Ended::Unsound(unsound) = results.ended {
         return Err(format!("{title}, sequence {}: {}", unsound.sequence, unsound.flaw));
     }
-    let shrunk = shrink_all(source, SEED, &results.groups.soonest(), || true, || ());
+    let shrunk = shrink_all(source, seed, &results.groups.soonest(), || true, || ());
     let shrunk = shrunk.map_err(|(target, _)| {
         format!(
             "{title} is not deterministic: a violation of {} does not recur",
@@ -59,7 +57,7 @@ pub(crate) fn search<M: Checked>(
         )
     })?;
     if let Some(shrunk) = shrunk.iter().min_by_key(|one| one.case.scenario.operations.len()) {
-        let found = Found { seed: SEED, sequence: shrunk.candidate.sequence };
+        let found = Found { seed, sequence: shrunk.candidate.sequence };
         return Err(told(&Finding::new(&shrunk.case, Some(found)), folder));
     }
     if !Coverage::of(model, &results.tally, selection).has_applied() {

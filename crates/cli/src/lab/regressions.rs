@@ -26,7 +26,7 @@ impl Lab {
             check::require_usable(model);
             let (source, lengths) =
                 registered.sequences.source_of_usual_length(model, &SequenceOptions::default());
-            let tally = match check::search(model, &source, sequences, Some(folder.as_ref())) {
+            let tally = match check::search(model, &source, 0, sequences, Some(folder.as_ref())) {
                 Ok(tally) => tally,
                 Err(failure) => panic!("{failure}"),
             };

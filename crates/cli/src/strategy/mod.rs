@@ -50,7 +50,7 @@
 //!
 //! [`persist`] writes a scenario file for a failure that proptest has found.
 
-use crate::check::{SEED, require_usable, search};
+use crate::check::{require_usable, search};
 use crate::report::Finding;
 use highwater_engine::model::{Checked, Model, Outcome};
 use highwater_engine::run::{Failure, Scenario, caught};
@@ -59,6 +59,7 @@ use highwater_engine::search::{SequenceOptions, Source, Tally};
 use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::sample::Index;
+use proptest::test_runner::RngSeed;
 use std::ops::RangeInclusive;
 use std::path::{Path, PathBuf};
 
@@ -99,7 +100,8 @@ pub fn scenarios<M: Model>(
 const SEQUENCES_MIN: u64 = 16_384;
 
 /// A property test of a model: searches 16,384 sequences, or more if `PROPTEST_CASES` says so, each with a number of
-/// operations in this range. [`Lab::check_search`](crate::lab::Lab::check_search) also chooses the lengths, saves the
+/// operations in this range. The seed is 0, or `PROPTEST_RNG_SEED`. proptest's other variables do not apply, since this
+/// is Highwater's search. [`Lab::check_search`](crate::lab::Lab::check_search) also chooses the lengths, saves the
 /// scenario, and fails if a property was never tested.
 ///
 /// ```
@@ -128,13 +130,15 @@ pub fn check<M: Checked>(model: &M, operations: RangeInclusive<usize>) {
     let operations = *operations.start() as u32..=*operations.end() as u32;
     let options = SequenceOptions { operations, ..SequenceOptions::default() };
     let source = M::usual_sequences().source(model, &options);
-    let sequences = SEQUENCES_MIN.max(ProptestConfig::default().cases.into());
-    match search(model, &source, sequences, None) {
+    let config = ProptestConfig::default();
+    let sequences = SEQUENCES_MIN.max(config.cases.into());
+    let seed = if let RngSeed::Fixed(seed) = config.rng_seed { seed } else { 0 };
+    match search(model, &source, seed, sequences, None) {
         Err(failure) => panic!("{failure}"),
         Ok(Tally { halted: 0, .. }) => {}
         Ok(Tally { halted, .. }) => {
             let limit =
-                (0..sequences).find_map(|one| source.draw(SEED, one, Vec::new()).verdict().halted);
+                (0..sequences).find_map(|one| source.draw(seed, one, Vec::new()).verdict().halted);
             panic!(
                 "a limit of {} ended {halted} sequences: {}",
                 model.title(),
