@@ -150,6 +150,14 @@ fn a_correct_protocol_is_clean_with_any_timers_and_each_case_is_counted_once() {
     assert!(held > 4 * unjudged, "{held} cases held, and {unjudged} were not judged");
 }
 
+/// The only member of the ISR is cut off, so the controller elects it again in each session.
+#[test]
+fn endless_elections_beside_a_long_timer_are_exempted() {
+    let design = Design { quirk: TwoRecords as usize, beat: 4, session: 16, lag: 20, idle: 30_000 };
+    let counts = Counts::of(&with_case(design, "responsive"), 195, 2..4);
+    assert_eq!(["violated", "undecided", "not_judged"].map(|it| counts.sum(it)), [0, 0, 2]);
+}
+
 #[test]
 fn a_further_claim_takes_no_tests_from_another() {
     for seed in seeds(sized(1, 20)) {

@@ -23,6 +23,7 @@ pub(super) struct Load {
     next_round: u64,
     /// The rounds since [`Load::begin`]. Those in which all requests are refused cost little.
     accepted_rounds: u64,
+    refused_rounds: u64,
     paused_rounds: u64,
 }
 
@@ -71,6 +72,7 @@ impl Load {
             interval: 1,
             next_round: 0,
             accepted_rounds: 0,
+            refused_rounds: 0,
             paused_rounds: 0,
         }
     }
@@ -87,6 +89,7 @@ impl Load {
 
     pub const fn begin(&mut self) {
         self.accepted_rounds = 0;
+        self.refused_rounds = 0;
         self.paused_rounds = 0;
     }
 
@@ -99,6 +102,11 @@ impl Load {
     /// Whether it has sent as much as the longest dense load.
     pub const fn is_costly(&self) -> bool {
         self.accepted_rounds >= DENSE_TICKS_MAX
+    }
+
+    /// Whether the nodes have refused as many rounds as a load may send.
+    pub const fn is_futile(&self) -> bool {
+        self.refused_rounds >= ROUNDS_MAX
     }
 
     /// The limit that it has reached, if it has.
@@ -159,7 +167,11 @@ impl Load {
         }
         let requests = test.driver.requests();
         let is_open = requests.open().last().is_some_and(|it| it.at == now);
-        self.accepted_rounds += u64::from(is_open || requests.served_at() == Some(now));
+        if is_open || requests.served_at() == Some(now) {
+            self.accepted_rounds += 1;
+        } else {
+            self.refused_rounds += 1;
+        }
         Ok(())
     }
 }

@@ -82,6 +82,12 @@ fn serve(test: &mut LivenessTest<'_, '_>, load: &mut Load) -> Result<Ending, End
             Ok(false) => {
                 let has_changed = test.history.changed_at == test.healthy.now;
                 if !is_final && (test.is_settled() || has_changed) {
+                    // Roles that keep changing end each window before it can fail and be exempted.
+                    if load.is_futile()
+                        && let Some(reason) = test.find_exemption()
+                    {
+                        return Ok(Ending::GivenUp(reason));
+                    }
                     attempt = Attempt::start(test, load.workload);
                 }
             }
