@@ -166,6 +166,25 @@ fn as_one_trace() {
     });
 }
 
+/// Whether each member of the ISR has had the record below the HW at some time, for the last leader of a run.
+/// Files without an order cannot show that a member had cut it meanwhile.
+fn members_have_had_the_last_commit(run: &Run) -> bool {
+    let lines = |node: usize, event: &'static str| {
+        let steps = run.steps.iter().filter(move |it| it.node == node);
+        steps.flat_map(|it| &it.lines).filter(move |it| it["event"] == event)
+    };
+    let election =
+        run.steps.iter().rfind(|step| step.lines.iter().any(|it| it["event"] == "elect"));
+    let leader = election.map_or(run.name(0), |step| step.node);
+    let offset = lines(leader, "hw").next_back().unwrap()["end"].as_u64().unwrap() - 1;
+    let record = lines(leader, "append").rfind(|it| it["offset"] == offset).unwrap();
+    let is_record =
+        |it: &Json| ["offset", "epoch", "value"].iter().all(|key| it[key] == record[key]);
+    let isr = lines(leader, "isr").next_back().map_or(json!([1, 2, 3]), |it| it["isr"].clone());
+    let mut members = isr.as_array().unwrap().iter().map(|it| it.as_u64().unwrap() as usize);
+    members.all(|member| lines(member, "append").any(is_record))
+}
+
 #[test]
 fn as_a_trace_for_each_node() {
     for_each_traced_seed(sized(200, 1000), |seed, runs| {
@@ -173,13 +192,22 @@ fn as_a_trace_for_each_node() {
             let report = Logs::by_node(run, seed % 2 == 0).report();
             // The member's file may just end too early.
             if matches!(run.bug, Some(Bug::JoinsEarly | Bug::SkipsMember)) {
-                assert!(report.to_text().contains("UNDECIDED hw-within-isr"), "seed {seed}");
+                let is_doubted = report.to_text().contains("UNDECIDED hw-within-isr");
+                assert_eq!(is_doubted, !members_have_had_the_last_commit(run), "seed {seed}");
                 continue;
             }
             require_verdict(seed, run, &violated(&report), &report.to_text());
             assert!(run.bug.is_some() || !report.to_text().contains("UNDECIDED"), "seed {seed}");
         }
     });
+}
+
+/// It has shrunk its ISR, and its successor has only itself.
+#[test]
+fn a_deposed_leader_may_answer_in_a_trace_without_hw() {
+    let mut logs = Logs::in_one_file(&Run::new(525, None, with_late_shrinks(525)), true);
+    logs.omit(&["hw"]);
+    assert_eq!(logs.result().1, BTreeSet::new(), "{logs}");
 }
 
 #[test]

@@ -60,9 +60,17 @@ impl Mirror {
         if let Some(node) = nodes.find(|&node| self.entry(node, offset) == Some(entry))
             && self.commits.claim(node, offset)
         {
-            // The answer may come after the ISR has shrunk.
-            self.judge_commits([self.large_isr, self.isr].map(|isr| self.demand(isr)));
+            // The answer may come after the ISR has shrunk, or from a deposed leader.
+            let earlier = self.deposed_isr_with(offset, entry).unwrap_or(self.large_isr);
+            self.judge_commits([earlier, self.isr].map(|isr| self.demand(isr)));
         }
+    }
+
+    /// The ISR of a deposed leader that knows of no successor, if that ISR has the entry.
+    fn deposed_isr_with(&self, offset: Offset, entry: Entry) -> Option<NodeSet> {
+        let others = self.nodes().iter().filter(|&node| self.leader != Some(node));
+        let mut isrs = others.filter_map(|node| self.replicas[node.index()].led_with);
+        isrs.find(|&isr| !isr.is_empty() && self.is_replicated(offset, entry, self.demand(isr)))
     }
 
     /// In a trace without a HW: takes the entries that a node has read for committed, if they have their copies.
