@@ -38,6 +38,8 @@ nodes: dict[int, dict[str, Any]] = {}
 
 
 def answer(step: dict[str, Any]) -> dict[str, Any]:
+    if step["op"] == "option":
+        return {}
     node = nodes.setdefault(step["instance"], {"typed": ""})
     node |= step.get("config", {})
     if step["op"] == "start":

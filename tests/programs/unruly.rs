@@ -46,17 +46,29 @@ fn endless_runs_end_at_the_deadline_without_a_verdict() {
 fn a_storm_is_a_violation_that_names_its_messages() {
     let mut lines = vec![("search --sequences 1 --shrink-for 1ms", 1)];
     if is_full() {
-        lines.extend([
-            ("replay empty.json", 1),
-            ("shrink empty.json --shrink-for 1ms", 0),
-            ("explore --operations timeout=1", 1),
-        ]);
+        lines.extend([("replay empty.json", 1), ("shrink empty.json --shrink-for 1ms", 0)]);
     }
     for (line, code) in lines {
         let (text, steps) = run("storm 9000 128", line, code);
         assert!(text.contains("messages multiply") && text.contains(" like `echo {"), "{text}");
         assert!(steps < 50_000, "{line}: {steps} steps");
     }
+}
+
+/// Counts requests, since the library repeats many steps for each of the few that an exploration audits.
+#[test]
+fn an_exploration_ends_at_a_storm() {
+    if !is_full() {
+        return;
+    }
+    let folder = Folder::new();
+    let [option, program] = program("storm 9000 128");
+    let mut explore = folder.command("explore --operations timeout=1");
+    let text =
+        explore.args([option, format!("tee -a requests | {program}")]).assert().code(1).text();
+    assert!(text.contains("messages multiply") && text.contains(" like `echo {"), "{text}");
+    let requests = folder.read("requests").lines().count();
+    assert!(requests < 50_000, "{requests} requests");
 }
 
 #[test]

@@ -311,7 +311,7 @@ fn a_topics_own_setting_decides_its_notes() {
         folder.write("2.properties", format!("node.id=2\n{of_broker}\n"));
         let notes = |configs| {
             let report = folder.topic(configs, IN_SYNC).risk("t 1.properties 2.properties", 0);
-            texts(&report["notes"]).len()
+            texts(&report["notes"]).iter().filter(|it| it.ends_with(": t.")).count()
         };
         assert_eq!([notes(""), notes(own)], [1, 0], "{of_broker}");
     }

@@ -82,7 +82,7 @@ impl Durability {
                 self.flushes_by_count = Some(count > 1 && is_finite(count));
             }
             "flush.ms" | "log.flush.interval.ms" => {
-                self.flushes_by_time = Some(is_finite(count(0)?))
+                self.flushes_by_time = Some(is_finite(count(0)?));
             }
             "cleanup.policy" | "log.cleanup.policy" => {
                 self.is_compacted = Some(value.contains("compact"));
