@@ -3,8 +3,7 @@
 use std::ffi::{OsStr, c_char};
 use std::path::{Path, PathBuf};
 
-/// libFuzzer has one of these options when it fills an empty folder from other inputs: under `cmin`, `coverage` and
-/// `-fork`.
+/// libFuzzer has one of these options when it fills an empty folder from other inputs: under `cmin` and `-fork`.
 const FILLING: [&str; 4] = ["-merge=1", "-merge_inner=", "-set_cover_merge=1", "-features_dir="];
 
 /// Copies these seeds into an empty corpus, so that a plain `cargo fuzz run` starts from them. The corpus is the first
