@@ -8,7 +8,7 @@ use highwater_nodes::Nodes;
 #[test]
 fn a_search_finds_no_mistake() {
     let model = registration().model;
-    let source = &*Nodes::<Broker>::usual_sequences()
+    let source = &Nodes::<Broker>::usual_sequences()
         .source(&model, &SequenceOptions { operations: 20..=300, ..Default::default() });
     let range = 0..16_000;
     let selection = model.usual();
