@@ -29,13 +29,15 @@ const WORST: f64 = 4.0;
 fn runs(
     options: &Options,
     bug: &Bug,
-    limit: &str,
+    recorded: f64,
     batches: Range<u64>,
 ) -> Result<Vec<Option<u64>>> {
     let (program, arguments) = options.command_for(bug)?;
+    // Counts are deterministic, so a search is limited by its runs, not by time.
+    let limit = format!("--sequences={}", (MISS * recorded).ceil());
     // With the same seeds, the bugs of one model would be lucky together.
     let first = xxh3_64_with_seed(bug.name.as_bytes(), options.seed) >> 32;
-    let search = |number| program::runs(&program, &arguments, limit, first + number);
+    let search = |number| program::runs(&program, &arguments, &limit, first + number);
     (batches.start * bug.batch..batches.end * bug.batch).into_par_iter().map(search).collect()
 }
 
@@ -54,8 +56,7 @@ pub(crate) fn record(options: &Options, bugs: &[Bug]) -> Result<ExitCode> {
     println!("| bug | runs | earlier record | seeds that find it |\n|-|-:|-:|-:|");
     for bug in bugs {
         let Some(earlier) = bug.runs else { continue };
-        let limit = limit_for(earlier);
-        let runs = runs(options, bug, &limit, RECORDED)?;
+        let runs = runs(options, bug, earlier, RECORDED)?;
         let mean = mean_of(&runs, earlier);
         let found = runs.iter().flatten().count();
         println!("| {} | {mean:.1} | {earlier} | {found} of {} |", bug.name, runs.len());
@@ -64,9 +65,13 @@ pub(crate) fn record(options: &Options, bugs: &[Bug]) -> Result<ExitCode> {
     Ok(ExitCode::SUCCESS)
 }
 
-/// Counts are deterministic, so a search is limited by its runs, not by time.
-fn limit_for(recorded: f64) -> String {
-    format!("--sequences={}", (MISS * recorded).ceil())
+/// The runs of a check, with those of a second look if the bug is a suspect.
+fn checked_runs(options: &Options, bug: &Bug, recorded: f64) -> Result<Vec<Option<u64>>> {
+    let mut all = runs(options, bug, recorded, CHECKED)?;
+    if mean_of(&all, recorded) > SUSPECT * recorded {
+        all.extend(runs(options, bug, recorded, FURTHER)?);
+    }
+    Ok(all)
 }
 
 /// Compares these bugs with their records.
@@ -74,13 +79,17 @@ pub(crate) fn check(options: &Options, bugs: &[Bug]) -> Result<ExitCode> {
     println!("| bug | runs | record | ratio | seeds that find it |\n|-|-:|-:|-:|-:|");
     let mut ratios = Vec::new();
     let mut failures = Vec::new();
+    let mut unmeasured = Vec::new();
     for bug in bugs {
         let Some(recorded) = bug.runs else { continue };
-        let limit = limit_for(recorded);
-        let mut all = runs(options, bug, &limit, CHECKED)?;
-        if mean_of(&all, recorded) > SUSPECT * recorded {
-            all.extend(runs(options, bug, &limit, FURTHER)?);
-        }
+        let all = match checked_runs(options, bug, recorded) {
+            Ok(all) => all,
+            Err(why) => {
+                eprintln!("error: {}: {why}", bug.name);
+                unmeasured.push(bug.name.as_str());
+                continue;
+            }
+        };
         let mean = mean_of(&all, recorded);
         let ratio = mean / recorded;
         let found = all.iter().flatten().count();
@@ -95,7 +104,7 @@ pub(crate) fn check(options: &Options, bugs: &[Bug]) -> Result<ExitCode> {
         ratios.push(ratio);
     }
     if ratios.is_empty() {
-        return Err(format!("no such bug of {} has a record", options.table.display()).into());
+        return Err(format!("no recorded bug of {} was measured", options.table.display()).into());
     }
     let overall = geometric_mean(&ratios);
     println!(
@@ -117,6 +126,9 @@ pub(crate) fn check(options: &Options, bugs: &[Bug]) -> Result<ExitCode> {
     }
     for failure in &failures {
         println!("\nFAILED: {failure}.");
+    }
+    if !unmeasured.is_empty() {
+        return Err(format!("not measured: {}", unmeasured.join(", ")).into());
     }
     Ok(u8::from(!failures.is_empty()).into())
 }
