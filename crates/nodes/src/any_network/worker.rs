@@ -10,6 +10,7 @@ use super::coverage::Coverage;
 use super::space::Space;
 use super::stop::{Counts, Proceed, Stop};
 use super::subject::ErasedModel;
+use crate::process::STACK_BYTES;
 use highwater_base::panics::caught;
 use highwater_base::stop;
 use highwater_engine::watch::report_hang_to;
@@ -19,9 +20,6 @@ use std::sync::mpsc::{Receiver, Sender, channel};
 
 /// The effort between two pauses.
 const TURN: u64 = 1 << 19;
-
-/// As much as a main thread has.
-const STACK_BYTES: usize = 8 << 20;
 
 pub(super) struct Job {
     pub code: Box<dyn ErasedModel>,

@@ -4,3 +4,6 @@ pub(crate) mod declarations;
 mod hosted;
 pub(crate) mod in_memory;
 pub(crate) mod replayed;
+
+/// The stack of a thread that runs nodes. A main thread has as much, so code that works in `replay` works there too.
+pub(crate) const STACK_BYTES: usize = 8 << 20;

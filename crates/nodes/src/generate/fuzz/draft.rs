@@ -3,6 +3,7 @@
 //! libFuzzer times only its target, and saves only the input of that. So a mutation writes each step into its draft
 //! before it runs it. If the draft stands still, it becomes the mutant, and the target meets the same step.
 
+use crate::process::STACK_BYTES;
 use highwater_base::panics::caught;
 use highwater_base::parallel::lock;
 use highwater_engine::watch::watched;
@@ -13,9 +14,6 @@ use std::time::Duration;
 
 /// Short, so that a loop which fills the memory reaches libFuzzer's limit only in the target.
 const FIRST_PATIENCE: Duration = Duration::from_millis(200);
-
-/// That of a main thread, where the target runs.
-const STACK_BYTES: usize = 8 << 20;
 
 /// The bytes of one step.
 pub(super) type Record = [u8; 4];
