@@ -13,9 +13,10 @@ use family::{Design, Replica};
 use highwater::model::{Checked, Model};
 use highwater::nodes::{Node, Nodes};
 use highwater::run::Scenario;
-use highwater::search::{Campaign, SequenceOptions, Stop};
+use highwater::search::{Campaign, SequenceOptions, Source, Stop};
 use highwater_base::dice::{Dice, seeds};
 use highwater_base::test_size::sized;
+use highwater_engine::watch::{Sightings, UndecidedRun};
 use std::collections::BTreeMap;
 use std::ops::{Range, RangeInclusive};
 
@@ -200,6 +201,31 @@ fn a_stall_takes_few_more_steps_than_a_success() {
         let mut budgets = (1..100).map(|it| 500 * it);
         let enough = budgets.find(|&it| within(Plain, it).halted.is_none()).unwrap();
         assert_eq!(within(FeedsOnlyIsr, 3 * enough).failures.len(), 1, "seed {seed}");
+    }
+}
+
+#[test]
+fn a_search_names_its_first_undecided_run() {
+    let design = Design { quirk: Plain as usize, beat: 4, session: 16, lag: 16, idle: 0 };
+    for (steps, is_enough) in [(50, false), (100_000, true)] {
+        let model = design.clone().model().with_recovery_budget(steps, 512);
+        let campaign = Campaign {
+            source: &Nodes::usual_sequences().source(&model, &SequenceOptions::default()),
+            seed: 0,
+            range: 0..8,
+            selection: model.usual(),
+            stop: Stop::AtEnd,
+            check_determinism: false,
+        };
+        let replayed = campaign.range.clone().find_map(|sequence| {
+            let verdict = campaign.source.draw(campaign.seed, sequence, Vec::new()).verdict();
+            let limit = verdict.halted.map(String::from);
+            (!verdict.undecided.is_empty()).then_some(UndecidedRun { sequence, limit })
+        });
+        assert_eq!(replayed.is_none(), is_enough);
+        let sightings = Sightings::default();
+        sightings.run(&campaign, || true, |_| ());
+        assert_eq!(sightings.first_undecided(), replayed);
     }
 }
 
