@@ -1,6 +1,7 @@
 //! Search, shrinking, and the saved counterexamples.
 
 mod certify;
+mod continuations;
 mod determinism;
 mod explanations;
 mod regressions;
