@@ -116,7 +116,8 @@ pub(crate) fn check(options: &Options, bugs: &[Bug]) -> Result<ExitCode> {
         println!("It is judged only without a filter: that of a few bugs varies too much.");
     } else if overall > OVERALL.end {
         failures.push(format!("the bugs take {overall:.2} times their recorded runs"));
-    } else if overall < OVERALL.start {
+    } else if overall < OVERALL.start && failures.is_empty() {
+        // Beside a failed bug, new records would hide that loss.
         failures.push("the search has become better; write new records with --record".into());
     }
     let unrecorded = bugs.iter().filter(|it| it.runs.is_none()).map(|it| it.name.as_str());
