@@ -1,8 +1,9 @@
 //! The claim `responsive`, on a protocol whose verdict in each case follows from how it is built.
 
+use crate::support::campaign::campaign;
 use highwater::model::{Checked, Model};
 use highwater::run::Scenario;
-use highwater::search::{Campaign, SequenceOptions, Stop};
+use highwater::search::SequenceOptions;
 use highwater::{nodes::*, prelude::*};
 use highwater_base::dice::{Dice, seeds};
 use highwater_base::test_size::sized;
@@ -255,10 +256,7 @@ fn a_case_that_a_backlog_ends_is_not_tested() {
     // The heartbeats for the paused node pile up before the write is overdue.
     let model = model.responsive_within(20, 10_000);
     let source = &Nodes::usual_sequences().source(&model, &SequenceOptions::default());
-    let (selection, stop) = (model.usual(), Stop::AtEnd);
-    let results =
-        Campaign { source, seed: 0, range: 0..1, selection, stop, check_determinism: false }
-            .run(|| true, |_| ());
+    let results = campaign(source, 1, model.usual()).run(|| true, |_| ());
     let count = |name| {
         let index = model.run_facts().counted.iter().position(|it| it.starts_with(name));
         results.tally.counted[index.unwrap()]

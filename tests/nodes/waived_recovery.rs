@@ -1,8 +1,9 @@
 //! Each waiver of recovery, and each bound of faults, from both sides. The protocol is a fixed leader with one quirk.
 
+use crate::support::campaign::campaign;
 use highwater::model::Checked;
 use highwater::run::Scenario;
-use highwater::search::{Campaign, SequenceOptions, Stop};
+use highwater::search::SequenceOptions;
 use highwater::{nodes::*, prelude::*};
 use std::time::Duration;
 
@@ -224,10 +225,7 @@ fn clients_wait_for_a_long_timer_only_if_they_must() {
 /// The violated invariants of a search, and its counters that are not 0.
 fn search(model: &Nodes<Replica>) -> (Vec<&'static str>, Vec<&'static str>) {
     let source = &Nodes::usual_sequences().source(model, &SequenceOptions::default());
-    let (selection, stop) = (model.usual(), Stop::AtEnd);
-    let results =
-        Campaign { source, seed: 0, range: 0..4000, selection, stop, check_determinism: false }
-            .run(|| true, |_| ());
+    let results = campaign(source, 4000, model.usual()).run(|| true, |_| ());
     let counted =
         model.run_facts().counted.iter().zip(results.tally.counted).filter(|(_, count)| *count > 0);
     (

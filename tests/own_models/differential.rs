@@ -221,7 +221,7 @@ fn all_workers_learn_of_a_run_that_is_cut_off() {
     let table = Table { bound: None, flaw: Flaw::None, ..Table::random(&mut Dice::new(0, 0)) };
     let sequences = run_on(Workers::threads(2), move |worker| {
         let (source, sightings) = (Walk::new(table.clone(), 1..=30), Sightings::default());
-        let campaign = crate::campaign::campaign(&source, 4096, Selection::NONE);
+        let campaign = highwater_tests::campaign::campaign(&source, 4096, Selection::NONE);
         let time = (worker.index() == 1).then_some(Duration::ZERO);
         let search = || sightings.run_together::<Table, _>(&campaign, worker, &[], || true, |_| ());
         // An outer attempt leaves no overtime.

@@ -1,6 +1,5 @@
 //! Tests with their own models. The engines are compiled for each.
 
-mod campaign;
 mod deadlock;
 mod differential;
 mod edge_cases;

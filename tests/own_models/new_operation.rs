@@ -1,6 +1,5 @@
 //! One new row defines an operation for every engine.
 
-use crate::campaign::campaign;
 use highwater::explore::Exploration;
 use highwater::fuzz::{Choices, Codec};
 use highwater::model::{Checked, Kind, Operation};
@@ -9,6 +8,7 @@ use highwater::run::{Scenario, run};
 use highwater::scenario::ScenarioFile;
 use highwater::search::shrink::{Shrinker, Target};
 use highwater::search::{Campaign, Results, Source, Walk};
+use highwater_tests::campaign::campaign;
 use std::path::Path;
 
 operations! {

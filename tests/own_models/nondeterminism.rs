@@ -1,11 +1,11 @@
 //! `--check-determinism` finds models that break the contract.
 
-use crate::campaign::campaign;
 use highwater::invariants::Selection;
 use highwater::model::{Model, Outcome};
 use highwater::property::{Properties, Property, always};
 use highwater::run::{Breach, Promise};
 use highwater::search::{Campaign, Ended, Flaw, Unsound, Walk};
+use highwater_tests::campaign::campaign;
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};

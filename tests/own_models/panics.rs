@@ -1,12 +1,12 @@
 //! A panicking model violates a property of every model. The violation is found, shrunk and reported like any other.
 
-use crate::campaign::campaign;
 use highwater::explore::{Certificate, Exploration, Extent, Limits, certify};
 use highwater::model::{Checked, Model, Outcome};
 use highwater::property::{Properties, Property, always};
 use highwater::run::{Failure, NO_PANIC, Phase, Scenario, run};
 use highwater::search::shrink::Target;
 use highwater::search::{Ended, Walk, shrink_all};
+use highwater_tests::campaign::campaign;
 use serde::{Deserialize, Serialize};
 
 /// A pile of things, whose top can be taken. One place forgets that the pile may be empty.

@@ -8,12 +8,13 @@ mod members;
 mod punctuality;
 mod slow_followers;
 
+use crate::support::campaign::campaign;
 use family::Quirk::{self, *};
 use family::{Design, Replica};
 use highwater::model::{Checked, Model};
 use highwater::nodes::{Node, Nodes};
 use highwater::run::Scenario;
-use highwater::search::{Campaign, SequenceOptions, Source, Stop};
+use highwater::search::{Campaign, SequenceOptions, Source};
 use highwater_base::dice::{Dice, seeds};
 use highwater_base::test_size::sized;
 use highwater_engine::watch::{Sightings, UndecidedRun};
@@ -103,14 +104,8 @@ impl Counts {
         operations: RangeInclusive<u32>,
     ) -> Self {
         let options = SequenceOptions { operations, ..SequenceOptions::default() };
-        let campaign = Campaign {
-            source: &Nodes::usual_sequences().source(model, &options),
-            seed,
-            range: runs,
-            selection: model.usual(),
-            stop: Stop::AtEnd,
-            check_determinism: false,
-        };
+        let source = Nodes::usual_sequences().source(model, &options);
+        let campaign = Campaign { seed, range: runs, ..campaign(&source, 0, model.usual()) };
         let tally = campaign.run(|| true, |_| ()).tally;
         let names = model.run_facts().counted.iter().copied();
         let mut counts: BTreeMap<_, _> = names.zip(tally.counted).collect();
@@ -209,16 +204,10 @@ fn a_search_names_its_first_undecided_run() {
     let design = Design { quirk: Plain as usize, beat: 4, session: 16, lag: 16, idle: 0 };
     for (steps, is_enough) in [(50, false), (100_000, true)] {
         let model = design.clone().model().with_recovery_budget(steps, 512);
-        let campaign = Campaign {
-            source: &Nodes::usual_sequences().source(&model, &SequenceOptions::default()),
-            seed: 0,
-            range: 0..8,
-            selection: model.usual(),
-            stop: Stop::AtEnd,
-            check_determinism: false,
-        };
+        let source = Nodes::usual_sequences().source(&model, &SequenceOptions::default());
+        let campaign = campaign(&source, 8, model.usual());
         let replayed = campaign.range.clone().find_map(|sequence| {
-            let verdict = campaign.source.draw(campaign.seed, sequence, Vec::new()).verdict();
+            let verdict = source.draw(campaign.seed, sequence, Vec::new()).verdict();
             let limit = verdict.halted.map(String::from);
             (!verdict.undecided.is_empty()).then_some(UndecidedRun { sequence, limit })
         });

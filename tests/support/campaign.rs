@@ -1,4 +1,4 @@
-//! The search that most tests of own models run.
+//! The search that many tests run.
 
 use highwater::invariants::Selection;
 use highwater::search::{Campaign, Stop};
