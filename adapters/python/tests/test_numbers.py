@@ -1,8 +1,11 @@
 """A number that Highwater cannot take is an error, with the user's line and the limit."""
 
+import dataclasses
 from collections.abc import Callable
 
 import pytest
+
+from highwater import Assignment, Epochs, Log
 
 Run = Callable[..., str]
 
@@ -31,6 +34,12 @@ LOGS = {
     "1, [], 0, quorum=3 / 2": "`Log.quorum` is 1.5,",
     "1, [], 0, isr=[0], min_insync=1": "a member of `Log.isr` is 0,",
     "1, [], 0, snapshot=(1, 65_536)": "the length of `Log.snapshot` is 65536,",
+    "1, [1], 0": "an item of `Log.entries` is 1, but must be a pair of an epoch and a value",
+    "1, [], 0, leads=1": "`Log.leads` is 1, but must be True or False. See help(highwater.Log)",
+    "1, [], 0, min_insync=2": "`Log.min_insync` is 2, but must be None while `isr` is None",
+    "1, [], 0, isr=[1]": "`Log.min_insync` is None, but must be given together with `isr`",
+    "1, [], 0, isr=[1], min_insync=1, quorum=1": "`Log.quorum` is 1, but must be None while",
+    "1, [], 0, snapshot=3": "`Log.snapshot` is 3, but must be a pair",
     "1, [], 0, applied=(-1, [])": "the length of `Log.applied` is -1,",
 }
 
@@ -45,6 +54,12 @@ def test_a_call_names_its_line_and_limit(ticking: Run, call: str) -> None:
 @pytest.mark.parametrize("log", LOGS)
 def test_a_log_names_its_method_and_field(search: Run, log: str) -> None:
     assert f"replica.py, line 3: {LOGS[log]}" in search(2, f"def view(self): return Log({log})")
+
+
+@pytest.mark.parametrize("view", [Log, Assignment, Epochs])
+def test_help_explains_each_field(view: type) -> None:
+    for field in dataclasses.fields(view):
+        assert f"    {field.name}: " in (view.__doc__ or "")
 
 
 @pytest.mark.parametrize(

@@ -173,11 +173,11 @@ impl Child {
             let again = serde_path_to_error::deserialize::<_, T>(
                 &mut serde_json::Deserializer::from_str(&self.line),
             );
-            self.complaint(
-                step,
-                &again.err().map_or(why.to_string(), |it| it.to_string()),
-                why.column(),
-            )
+            let words = again.err().map_or(why.to_string(), |it| it.to_string());
+            // A library has written this JSON, so the path and the excerpt say more than a column.
+            let column = format!(" at line {} column {}", why.line(), why.column());
+            let words = if why.is_data() { words.trim_end_matches(&column) } else { &words };
+            self.complaint(step, words, why.column())
         })
     }
 

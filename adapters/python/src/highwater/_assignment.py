@@ -7,10 +7,15 @@ from typing import Any
 
 @dataclass
 class Assignment:
-    """What a controller has decided. A message of an earlier epoch must change none of it."""
+    """What a controller has decided. A message of an earlier epoch must change none of it.
+
+    Attributes:
+        epoch: The latest epoch that the controller has begun, as `epoch_of` counts them.
+        leader: The replica that leads this epoch, or None.
+        isr: The replicas that are in sync.
+    """
 
     epoch: int
-    """The latest epoch that the controller has begun, as `epoch_of` counts them."""
     leader: int | None
     isr: Iterable[int]
 

@@ -11,12 +11,16 @@ from ._failure import place_of
 
 @dataclass
 class Epochs:
-    """The epochs beside the leader epoch that a message carries, or that a node knows."""
+    """The epochs beside the leader epoch that a message carries, or that a node knows.
+
+    Attributes:
+        controller: The number of a decision of the controller. Kafka calls it the partition epoch.
+        brokers: The number of each replica's process, by the replica's `id`. None stands for
+            unknown.
+    """
 
     controller: int | None = None
-    """The number of a decision of the controller. Kafka calls it the partition epoch."""
     brokers: Mapping[int, int | None] = field(default_factory=dict)
-    """The number of each replica's process, by the replica's `id`. None stands for unknown."""
 
 
 class Fencing:

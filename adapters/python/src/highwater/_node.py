@@ -20,24 +20,33 @@ CONTROLLER = 0
 
 @dataclass
 class Log:
-    """A replica's log. The invariants see nothing else of a replica."""
+    """A replica's log. The invariants see nothing else of a replica.
+
+    Attributes:
+        epoch: The latest epoch (term, view, ballot) that the node knows of.
+        entries: For each entry a pair: its epoch, and its client's value or None.
+        committed: The number of entries known to be committed, including those in a snapshot.
+        leads: Whether the node acts as the leader of `epoch`.
+        isr: The replicas that a leader waits for, itself included. It needs `min_insync`.
+        min_insync: The smallest ISR that may commit a write. It needs `isr`.
+        quorum: Without an ISR, the number of replicas that must have a write, if it is not a
+            majority.
+        snapshot: The last epoch and the length of a snapshot that precedes `entries`.
+        applied: The number of applied entries and their values, for the claim `applied-values`.
+        voters: The replicas whose votes count, if the members can change.
+        outgoing_voters: During a joint consensus, the voters of the earlier configuration.
+        learners: The replicas that get the log, but have no vote.
+    """
 
     epoch: int
-    """The latest epoch (term, view, ballot) that the node knows of."""
     entries: Sequence[tuple[int, int | None]]
-    """Each entry's epoch, and its client's value if it has one."""
     committed: int
-    """The number of entries known to be committed, including those in a snapshot."""
     leads: bool = False
     isr: Iterable[int] | None = None
-    """The replicas that a leader waits for, itself included. It needs `min_insync`."""
     min_insync: int | None = None
     quorum: int | None = None
-    """The number of replicas that must have a write, if it is not a majority."""
     snapshot: tuple[int, int] | None = None
-    """The last epoch and the length of a snapshot that precedes `entries`."""
     applied: tuple[int, Sequence[int]] | None = None
-    """The number of applied entries and their values, for the claim `applied-values`."""
     voters: Iterable[int] | None = None
     outgoing_voters: Iterable[int] | None = None
     learners: Iterable[int] | None = None

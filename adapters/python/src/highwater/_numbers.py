@@ -1,7 +1,7 @@
 """The ranges of the numbers that Highwater accepts, and the errors for other numbers."""
 
 import reprlib
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from typing import Any
 
@@ -24,6 +24,19 @@ class Range:
         remedy = "Use `round`, or divide by `//`" if is_near else self.remedy
         expected = f"an int from {self.least:,} to {self.most:,}"
         return f"{name} is {reprlib.repr(value)}, but must be {expected}. {remedy}"
+
+
+@dataclass(frozen=True)
+class Form:
+    """The values that a field of a `Log` may have, if it is no number."""
+
+    has: Callable[[Any], bool]
+    expected: str
+
+    def error(self, name: str, value: object) -> str:
+        """Describes a value that does not have this form."""
+        mistake = f"{name} is {reprlib.repr(value)}, but must be {self.expected}"
+        return f"{mistake}. See help(highwater.Log)"
 
 
 TICKS = Range(0, 2**16 - 1, "Scale long timeouts down, and bound a computed one by `min` and `max`")
@@ -52,8 +65,21 @@ SETTINGS = {
 }
 SEQUENCES = (list, tuple)
 
-Number = tuple[str, Any, Range]
-"""A number's name in an error, its value and its range."""
+
+def is_pair(value: object) -> bool:
+    return isinstance(value, SEQUENCES) and len(value) == 2
+
+
+FLAG = Form(lambda it: isinstance(it, bool), "True or False")
+ENTRY = Form(is_pair, "a pair of an epoch and a value")
+SNAPSHOT_PAIR = Form(is_pair, "a pair of the last epoch and the length")
+APPLIED_PAIR = Form(is_pair, "a pair of the number of entries and their values")
+WITH_ISR = Form(lambda it: it is not None, "given together with `isr`")
+WITHOUT_ISR = Form(lambda it: it is None, "None while `isr` is None")
+BESIDE_ISR = Form(WITHOUT_ISR.has, "None while `isr` is given")
+
+Number = tuple[str, Any, Range | Form]
+"""A value's name in an error, the value, and what it may be."""
 
 
 def first_error(numbers: Iterator[Number]) -> str | None:
@@ -80,20 +106,30 @@ def numbers_of_log(log: dict[str, Any]) -> Iterator[Number]:
     yield "`Log.epoch`", log.get("epoch"), EPOCH
     yield "`Log.committed`", log.get("committed"), COUNT
     suspects = () if are_plain(log["entries"]) else log["entries"]
-    for epoch, value in filter(is_pair, suspects):
+    for entry in suspects:
+        yield "an item of `Log.entries`", entry, ENTRY
+        epoch, value = entry
         yield "an epoch in `Log.entries`", epoch, EPOCH
         if value is not None:
             yield "a value in `Log.entries`", value, VALUE_OR_NONE
+    yield "`Log.leads`", log.get("leads", False), FLAG
+    if "isr" in log:
+        yield "`Log.min_insync`", log.get("min_insync"), WITH_ISR
+        yield "`Log.quorum`", log.get("quorum"), BESIDE_ISR
+    else:
+        yield "`Log.min_insync`", log.get("min_insync"), WITHOUT_ISR
     for name in ("min_insync", "quorum"):
         if name in log:
             yield f"`Log.{name}`", log[name], COUNT
     for name in ("isr", "voters", "outgoing_voters", "learners"):
         for member in log.get(name, ()):
             yield f"a member of `Log.{name}`", member, REPLICA
-    if is_pair(log.get("snapshot")):
+    if "snapshot" in log:
+        yield "`Log.snapshot`", log["snapshot"], SNAPSHOT_PAIR
         yield "the epoch of `Log.snapshot`", log["snapshot"][0], EPOCH
         yield "the length of `Log.snapshot`", log["snapshot"][1], SNAPSHOT
-    if is_pair(log.get("applied")):
+    if "applied" in log:
+        yield "`Log.applied`", log["applied"], APPLIED_PAIR
         yield "the length of `Log.applied`", log["applied"][0], COUNT
         for value in log["applied"][1]:
             yield "a value in `Log.applied`", value, VALUE
@@ -133,7 +169,3 @@ def are_plain(entries: list[Any]) -> bool:
     except (TypeError, ValueError):
         return False
     return True
-
-
-def is_pair(value: object) -> bool:
-    return isinstance(value, SEQUENCES) and len(value) == 2
