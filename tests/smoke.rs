@@ -47,7 +47,7 @@ fn a_clean_search_begins_with_its_verdict_and_is_short() {
     assert!(text.starts_with("clean: hardened") && text.lines().count() <= 18, "{text}");
     for part in [
         "\nNOT TESTED: linearizable-read-below-hw, client-linearizability, read-levels\n",
-        "\nnever applied: read, lease_read, controller_elect\n",
+        "\nNEVER APPLIED: read, lease_read, controller_elect\n",
         "accepted ALL_ISR writes lost every copy",
     ] {
         assert!(text.contains(part), "{part}: {text}");

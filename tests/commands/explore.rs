@@ -61,9 +61,9 @@ fn a_violation_is_shown_written_and_confirmed_by_replay() {
 fn an_exhausted_space_reports_the_collision_probability() {
     let folder = tempfile::tempdir().unwrap();
     let arguments = ["explore", "--variant", "hardened", "--operations", SMALL];
-    highwater(folder.path(), &arguments).assert().code(0).stdout(
+    highwater(folder.path(), &arguments).arg("--show-coverage").assert().code(0).stdout(
         contains("exhausted: clean, hardened")
-            .and(contains(format!("bounds: {SMALL}")))
+            .and(contains(format!("Bounds       {SMALL}\n")))
             .and(contains("states per level: 1 "))
             .and(contains("probability of a fingerprint collision"))
             .and(contains("NOT TESTED: linearizable-read-below-hw")),

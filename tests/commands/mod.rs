@@ -22,4 +22,5 @@ mod nightly_repeated;
 mod other_rules;
 mod scenario_errors;
 mod scenario_input;
+mod summary;
 mod ui;

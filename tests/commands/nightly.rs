@@ -158,8 +158,9 @@ fn totals_of_clean_nights_add_up() {
     let night = |seed: &str| {
         let output =
             place.complete_nightly("out", seed, &["--no-fuzz"]).code(0).get_output().clone();
-        let markdown = String::from_utf8(output.stdout).unwrap();
-        assert!(markdown.contains("of such sequences violate an invariant (95 %"), "{markdown}");
+        let text = String::from_utf8(output.stdout).unwrap();
+        let words = text.split_whitespace().collect::<Vec<_>>().join(" ");
+        assert!(words.contains("of such sequences violate an invariant (95 %"), "{text}");
         let result = place.result();
         let bound = result.confidence.unwrap().violating_below;
         let searched = result.searched.unwrap();

@@ -22,7 +22,7 @@ fn block<'t>(markdown: &'t str, language: &str) -> &'t str {
 fn night(folder: &Folder, out: &str, options: &str) -> NightlyResult {
     let _ = std::fs::remove_dir_all(folder.path(out));
     let printed = folder.run(&format!("nightly --out {out} {options}"), 1).text();
-    assert_eq!(printed.matches('✗').count(), 2, "{options}: {printed}");
+    assert_eq!(printed.matches("\n✗").count(), 2, "{options}: {printed}");
     let markdown = folder.read(&format!("{out}/summary.md"));
     assert_eq!(markdown.split("## Stages").next().unwrap().matches("\n### ").count(), 2);
     let result: NightlyResult =

@@ -19,7 +19,8 @@ fn fixed_leader(folder: &Folder, line: &str) -> Assert {
 
 /// Its nightly run.
 fn night(folder: &Folder, options: &str) -> Assert {
-    fixed_leader(folder, &format!("nightly --out out --seed 1 {} {options}", night_of(500)))
+    let night = format!("nightly --out out --seed 1 --show-coverage {}", night_of(500));
+    fixed_leader(folder, &format!("{night} {options}"))
 }
 
 #[test]
@@ -28,7 +29,7 @@ fn built_in_models_need_no_corpus_and_no_fuzz_crate() {
         let folder = Folder::new();
         // Only the first shard disables rules, which takes long.
         let line = format!("nightly --out out --for 1ms --seed 1 --shard 2/2 --model {model}");
-        let run = folder.command(&line).assert().code(NO_VIOLATION);
+        let run = folder.command(&line).arg("--show-coverage").assert().code(NO_VIOLATION);
         assert_eq!(run.errors().lines().count(), 1, "only the seed: {}", run.errors());
         let stages = result(&folder).stages;
         for name in ["corpus regressions", "fuzz"] {

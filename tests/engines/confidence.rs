@@ -1,6 +1,6 @@
 //! The statistical value of a clean search.
 
-use crate::support::command::{command, highwater};
+use crate::support::command::{Printed, command, highwater};
 use highwater_base::test_size::sized;
 use predicates::prelude::PredicateBooleanExt;
 use predicates::str::contains;
@@ -21,12 +21,13 @@ fn search(folder: &Path, arguments: &[&str]) -> Value {
 
 #[test]
 fn a_clean_search_reports_its_confidence() {
-    let clean = highwater(&CLEAN, 0);
-    clean.stdout(
-        contains("\nfewer than 0.10 % of such sequences violate an invariant (95 % confidence)\n")
-            .and(contains("\nunseen behaviour: expected in "))
-            .and(contains(" % of further sequences; ")),
-    );
+    let clean = highwater(&CLEAN, 0).words();
+    for part in [
+        " fewer than 0.10 % of such sequences violate an invariant (95 % confidence) unseen behaviour: expected in ",
+        " % of further sequences; ",
+    ] {
+        assert!(clean.contains(part), "{clean}");
+    }
     // A search this short tests nothing.
     let short = ["search", "--variant", "hardened", "--sequences", "1", "--ops", "1..1"];
     highwater(&short, 0).stdout(contains("\nNOT TESTED: stale-epoch-rejection, "));

@@ -8,13 +8,13 @@ const FIRST_RUNG: &str = "--operations write=1,decision=1";
 
 #[test]
 fn the_first_rung_is_proved() {
-    let text = run(&format!("{EXPLORE} {FIRST_RUNG}"), 0).text();
+    let text = run(&format!("{EXPLORE} {FIRST_RUNG} --show-coverage"), 0).words();
     let lines = [
         "No invariant is violated with 3 brokers, 1 write and 1 decision, however messages are delayed, lost, \
-         duplicated or reordered (unlike the defaults: leases 0).\n",
+         duplicated or reordered (unlike the defaults: leases 0). Tested ",
         "reached with 3 brokers: a message with a stale controller epoch arrives; a message from an earlier epoch \
          arrives; two nodes lead at once",
-        "a restarted node leads; a restarted node joins the ISR; a node truncates its log after two elections\nLEFT OUT",
+        "a restarted node leads; a restarted node joins the ISR; a node truncates its log after two elections Note A decision",
         "LEFT OUT: progress (recovery, load, failover), clocks, any read, any process crash,",
         "NOT TESTED: linearizable-read-below-hw",
     ];
@@ -148,9 +148,9 @@ fn a_write_that_all_brokers_lose_is_found_or_named() {
     assert!(folder.run("replay findings", 0).text().contains("VIOLATED acked-durability"));
     let plain = format!("explore --model isr:distributed {lossy},deliver=3");
     folder.run(&plain, 1);
-    let text = folder.run(&format!("{plain} --no-second-phase"), 0).text();
-    let line = text.lines().find(|it| it.starts_with("LEFT OUT by --no-second-phase: recovery"));
-    assert!(line.is_some_and(|it| it.contains("acked-on-no-node")), "{text}");
+    let text = folder.run(&format!("{plain} --no-second-phase"), 0).words();
+    let gap = text.split("LEFT OUT: ").find(|it| it.starts_with("recovery")).expect(&text);
+    assert!(gap.contains("acked-on-no-node") && gap.contains("omit --no-second-phase"), "{text}");
 }
 
 #[test]

@@ -54,11 +54,13 @@ fn an_exploration_confirms_reads_without_clocks() {
 #[test]
 fn a_clean_search_says_what_service_it_has_tested() {
     let search = |options: &str, code| {
-        run(&format!("search --model isr:distributed --sequences 200 {options}"), code).text()
+        let search = "search --model isr:distributed --sequences 200";
+        run(&format!("{search} {options}"), code).words()
     };
     require_in_order(&search("", 0), &["load in 3 sequences, failover in 6", "at a time"]);
-    let once = search("--faults crash,lose_disk --min-insync 3", 0);
-    require_in_order(&once, &["in a whole run", "losses in turn, clock resets", "too few nodes"]);
+    let once = search("--faults crash,lose_disk --min-insync 3 --show-coverage", 0);
+    require_in_order(&once, &["in a whole run", "losses in turn", "clock resets"]);
+    assert!(once.contains("too few nodes"), "{once}");
     require_in_order(
         &search("--stress none --without keep-busy-followers", 0),
         &["NOT TESTED: load, failover"],
@@ -79,8 +81,8 @@ fn a_search_without_snapshots_says_so() {
     let text = run("search --model isr:distributed --sequences 300 --retention 1000", 0).text();
     assert!(text.contains("a node catches up by a snapshot"), "{text}");
     // A fault that the model does not claim is no missed situation.
-    let naming: Vec<_> = text.lines().filter(|line| line.contains("torn_write")).collect();
-    assert!(matches!(naming[..], [line] if line.starts_with("NOT CHECKED: disk faults")), "{text}");
+    let naming: Vec<_> = text.lines().filter(|line| line.contains("torn")).collect();
+    assert!(matches!(naming[..], [line] if line.starts_with("NOT CHECKED: ")), "{text}");
 }
 
 #[test]
@@ -185,10 +187,10 @@ fn a_clean_search_states_the_limits_of_losses() {
             ),
         ),
     ] {
-        let text =
-            run(&format!("search --model isr:distributed --sequences 200 {options}"), 0).text();
-        let said = text.lines().find_map(|it| it.strip_prefix("NOT CHECKED: further losses ("));
-        assert_eq!(said.map(|it| it.trim_end_matches(')')), limits, "{options}");
+        let search = "search --model isr:distributed --sequences 200 --show-coverage";
+        let text = run(&format!("{search} {options}"), 0).words();
+        let said = text.split_once("NOT CHECKED: further losses (").map(|it| it.1);
+        assert_eq!(said.and_then(|it| it.split(')').next()), limits, "{options}");
     }
 }
 

@@ -109,7 +109,7 @@ fn a_search_reports_its_sizes() {
     let search = ["search", "--model", "kip:320", "--sequences", "1", "--max-leader-epoch", "0"];
     highwater(&[&search[..], &sizes].concat(), 0).stdout(
         contains(
-            "configuration: replicas 2, log size 1, max records 1, max leader epoch 0\n4 invariants tested",
+            "Tested       4 invariants\nWith         replicas 2, log size 1, max records 1, max leader epoch 0,",
         )
         .and(contains("seed 0, 1 sequence, "))
         // The longest name does not push its numbers out of their columns.
@@ -117,7 +117,7 @@ fn a_search_reports_its_sizes() {
         .and(contains("\n  controller_elect_leader          1          1 ")),
     );
     highwater(&["search", "--model", "kip:async-isr", "--sequences", "1"], 0).stdout(contains(
-        "configuration: replicas 3, max offset 2, max version 2, hw over both\n1 invariant tested",
+        "Tested       1 invariant\nWith         replicas 3, max offset 2, max version 2, hw over both,",
     ));
     highwater(&["search", "--invariant", "committed-prefix-agreement"], 1)
         .stdout(contains("\n1 invariant tested, "));

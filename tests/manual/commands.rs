@@ -142,8 +142,10 @@ const NIGHTLY: &[(Ends, &str)] = &[
     (Slow(&With(1)), "highwater nightly --out out --for 10m --no-fuzz --variant published"),
 ];
 
-const VERDICTS: &[(Ends, &str)] =
-    &[(Excerpt(0), "highwater search --variant hardened --sequences 20000 --require-coverage")];
+const VERDICTS: &[(Ends, &str)] = &[
+    (Excerpt(0), "highwater search --model isr:fetch --sequences 300"),
+    (Excerpt(0), "highwater search --variant hardened --sequences 20000 --require-coverage"),
+];
 
 const OWN_TESTS: &[(Ends, &str)] = &[
     (Elsewhere, ".ci/mutants invariants"),
@@ -259,12 +261,13 @@ fn run_in_shell(command: &str, folder: &Path) -> (String, i32) {
     let path = std::env::var("PATH").unwrap();
     shell.env("PATH", format!("{programs}:{path}")).current_dir(folder);
     let output = shell.args(["-c", &format!("exec {command}")]).output().unwrap();
-    // With `--for`, a command prints when it will end. A night prints its seed, and each violated invariant.
-    // A search announces its first finding.
+    // With `--for`, a command prints when it will end. A night prints its seed, the result of each saved run, and
+    // each violated invariant. A search announces its first finding.
     let said = String::from_utf8_lossy(&output.stderr);
     let is_expected = |line: &str| {
         let is_of_night =
-            line.starts_with("highwater: seed ") || line.contains(" is violated; saved as ");
+            ["seed ", "saved run "].iter().any(|it| line.starts_with(&format!("highwater: {it}")))
+                || line.contains(" is violated; saved as ");
         line.starts_with("ends by ") && command.contains("--for ")
             || is_of_night && command.contains(" nightly ")
             || line.ends_with(".json until it is shrunk") && command.contains(" search")

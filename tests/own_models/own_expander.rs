@@ -64,7 +64,7 @@ impl Expand for Wrapper<'_> {
 fn a_verdict_without_an_audit_says_so() {
     for (has_own_expander, audited, line) in [
         (false, Some(2), "audited for determinism and state identity: every state"),
-        (true, None, "not audited for determinism and state identity: the expander has no audit"),
+        (true, None, "NOT CHECKED: determinism and state identity (the expander has no audit)"),
     ] {
         let model = Switch { has_own_expander };
         let exploration = Exploration::of(&model);
@@ -73,6 +73,6 @@ fn a_verdict_without_an_audit_says_so() {
         assert_eq!((report.verdict(), explored.distinct()), ("exhausted", 2));
         assert_eq!(report.json()["audited"].as_u64(), audited);
         let text = report.text();
-        assert!(text.lines().any(|one| one == line), "{text}");
+        assert!(text.lines().any(|one| one.ends_with(line)), "{text}");
     }
 }

@@ -40,11 +40,7 @@ fn a_sound_model_is_clean_and_reports_its_audit() {
     let printed =
         expect("explore --at 1100", 0, &["state identity: every state\n", "exhausted: clean"]);
     assert!(!printed.contains("overflow") && !printed.contains("in_bounds"), "{printed}");
-    expect(
-        "explore --at 300 --width 20",
-        0,
-        &["133182 states visited", " states, from every depth\n"],
-    );
+    expect("explore --at 300 --width 20", 0, &["133182 states visited", " from every depth\n"]);
     expect("live --at 1100", 0, &["kept: ends-without-a-flag", "1102 states"]);
 }
 
@@ -129,7 +125,7 @@ fn a_panic_after_many_steps_is_a_finding() {
 #[test]
 fn an_unbounded_model_gets_a_hint() {
     expect(
-        "explore --mistake unbounded --max-depth 4000",
+        "explore --mistake unbounded --max-depth 4000 --show-coverage",
         3,
         &["StateMachine::in_bounds", " 1 … 1 "],
     );
@@ -204,7 +200,7 @@ fn searches_try_runs_as_long_as_the_model_needs() {
         &["at operation 1102", "lengths 5 to 1280, "],
     );
     expect("search --sequences 9999", 0, &["lengths 5 to 40\n"]);
-    expect("search --mistake own-length --sequences 9999", 0, &["lengths 7 to 9, "]);
+    expect("search --mistake own-length --sequences 9999", 0, &["lengths 7 to 9\n"]);
 }
 
 #[test]

@@ -85,6 +85,25 @@ fn an_endless_run_is_drawn_as_a_loop() {
     assert!(picture.mermaid().contains("nothing more happens, for ever"));
 }
 
+/// The fields that a page has in common with its picture.
+fn without_annotations(mut data: Value) -> Value {
+    let is_annotation = |name: &str| ["captions", "stall", "story"].contains(&name);
+    data.as_object_mut().unwrap().retain(|name, _| !is_annotation(name));
+    data
+}
+
+/// A page has the values of a stall's events in its field `stall`.
+fn without_stall(picture: &Picture) -> Value {
+    let mut picture = picture.clone();
+    for event in picture.steps.iter_mut().flat_map(|it| &mut it.events) {
+        if ["stall_summary", "stall_plot", "stall_looks"].contains(&picture.kinds[event.kind].name)
+        {
+            event.values.clear();
+        }
+    }
+    serde_json::to_value(&picture).unwrap()
+}
+
 /// The data in a page.
 fn data_of(page: &str) -> Value {
     let begin = "<script type=\"application/json\" id=\"picture\">";
@@ -99,7 +118,7 @@ fn a_page_is_self_contained() {
     for picture in all() {
         let page = picture.html();
         assert!(page.starts_with("<!doctype html>"));
-        assert_eq!(data_of(&page), serde_json::to_value(&picture).unwrap());
+        assert_eq!(without_annotations(data_of(&page)), without_stall(&picture));
         assert_eq!(page.matches("<script").count(), scripts, "nothing from the data is markup");
         assert!(page.contains("default-src 'none'"));
         for asks in ["src=\"http", "href=\"http", "@import", "url(http", "fetch(", "XMLHttpRequest"]
@@ -303,6 +322,11 @@ fn json_output_has_the_documented_schema() {
         assert_eq!(schema::check(&schema, &printed), Ok(()), "{}", picture.file);
         remove_fields_of(&printed, &mut missing);
     }
+    // The command adds fields to a picture.
+    let stall = regression("isr-distributed-without-wait-for-catch-up.json");
+    let printed = command().args(["replay", "--json"]).arg(stall).assert().code(0).json();
+    assert_eq!(schema::check(&schema, &printed), Ok(()));
+    remove_fields_of(&printed, &mut missing);
     assert_eq!(missing, BTreeSet::new(), "the schema has fields that no picture has");
 }
 

@@ -3,3 +3,4 @@
 mod formats;
 mod long_runs;
 mod page_files;
+mod story;

@@ -3,6 +3,7 @@
 mod declared;
 mod drafts;
 mod misbehaviour;
+mod regression_budget;
 mod replayed_controller;
 mod seen_violation;
 mod unruly;

@@ -48,7 +48,7 @@ fn each_rule_of_revision_4_ends_its_stalls() {
         let search = format!("search --model isr:distributed --sequences 200 {options}");
         let text = run(&format!("{search} --without {rule} --shrink-for 1ms"), 1).text();
         assert!(text.contains("VIOLATED recovery"), "{case}");
-        assert!(run(&search, 0).text().contains("service tested: responsive"), "{case}");
+        assert!(run(&search, 0).words().contains("progress: responsive in"), "{case}");
     }
 }
 

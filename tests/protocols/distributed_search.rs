@@ -21,7 +21,7 @@ fn only_parameters_that_are_not_given_vary() {
 fn the_runs_have_other_clusters_but_keep_what_is_given() {
     let counted = |given: &str| {
         let search = format!("search --model isr:distributed --sequences 400 {given}");
-        run(&search, 0).text().contains("too few nodes would be left")
+        run(&format!("{search} --show-coverage"), 0).words().contains("too few nodes would be left")
     };
     // Only two brokers with a minimum of 2 cannot do without their leader.
     assert!(counted("--min-insync 2"));

@@ -113,6 +113,11 @@ pub trait Printed {
     /// Standard output.
     fn text(&self) -> String;
 
+    /// Standard output with single blanks between its words, so that wrapping does not matter.
+    fn words(&self) -> String {
+        self.text().split_whitespace().collect::<Vec<_>>().join(" ")
+    }
+
     /// Standard output, parsed.
     fn json(&self) -> Value {
         serde_json::from_str(&self.text()).unwrap()

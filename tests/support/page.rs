@@ -99,6 +99,7 @@ fn commands(page: &str) -> Vec<(String, Vec<String>)> {
 fn comparable(text: &str) -> Vec<String> {
     let lines = text.lines().map(|line| {
         let timed = line.split_once(" operations in ").map(|(before, _)| before);
+        let timed = timed.or_else(|| Some(line.strip_suffix(" s")?.rsplit_once(" in ")?.0));
         let timed = timed.or_else(|| line.starts_with("in ").then_some(""));
         timed.unwrap_or(line).trim_end().to_owned()
     });

@@ -23,9 +23,10 @@ def test_fixed_leader_has_the_states_of_the_rust_example(highwater, examples):
 )
 def test_isr_has_the_states_and_verdicts_of_rust(highwater, examples, code, arguments):
     facts = re.compile(r"\d+ states visited.*|states per level.*|VIOLATED \S+").findall
-    rust = facts(highwater(code, f"explore --operations {arguments} --model isr:fetch"))
+    explore = f"explore --show-coverage --operations {arguments}"
+    rust = facts(highwater(code, f"{explore} --model isr:fetch"))
     assert rust
-    assert facts(highwater(code, f"explore --operations {arguments}", examples / "isr.py")) == rust
+    assert facts(highwater(code, explore, examples / "isr.py")) == rust
 
 
 @pytest.mark.parametrize(("code", "rule"), [(0, ""), (1, " --without fence-old-leaders")])

@@ -96,14 +96,19 @@ def changed(highwater: Run, tmp_path: Path) -> Run:
     return run
 
 
+def gaps(changed: Run, *changes: tuple[str, str]) -> str:
+    """The whole summary of a clean search, without its tables."""
+    return changed(0, *changes, command=f"{SEARCH} --show-coverage").partition(" Next ")[0]
+
+
 def test_a_correct_protocol_meets_both_kinds_of_stale_messages(changed: Run) -> None:
-    assert "with a stale" not in changed(0)
+    assert "with a stale" not in gaps(changed)
 
 
 def test_a_kind_that_no_message_has_is_named(changed: Run) -> None:
     undeclared = (', {sender: fields["epoch"]}', "")
-    assert "a message with a stale broker epoch arrives" in changed(0, undeclared)
-    excepted = changed(0, undeclared, ("excepted={", 'excepted={"broker-epochs": "none", '))
+    assert "a message with a stale broker epoch arrives" in gaps(changed, undeclared)
+    excepted = gaps(changed, undeclared, ("excepted={", 'excepted={"broker-epochs": "none", '))
     assert "with a stale" not in excepted
     assert "NOT APPLICABLE: broker-epochs (none)" in excepted
 

@@ -68,7 +68,7 @@ def run(highwater: Run, tmp_path: Path) -> Run:
 def test_an_untested_load_names_its_cause(run: Run, declared: str, cause: str) -> None:
     text = run(0, f"{LOAD} --sequences 2", BATCHING.format(declared=declared))
     assert "NOT TESTED: responsive" in text
-    assert re.search(f"NOT JUDGED in 2 sequences: .*\n  {cause}, but .* 341; shorten", text)
+    assert re.search(rf"NOT JUDGED in 2 sequences: .*\n  {cause}, but .*\s341;\s+shorten", text)
 
 
 def test_merged_shards_have_the_remedy_of_the_whole(run: Run, tmp_path: Path) -> None:

@@ -107,7 +107,9 @@ def test_no_bug_hides_in_what_a_state_omits(race, change, use):
     ],
 )
 def test_an_order_or_identity_without_effect_is_harmless(race, command, change, use):
-    assert "NOT CHECKED" not in race(0, command, change, use)
+    gaps = [it for it in race(0, command, change, use).splitlines() if "NOT CHECKED" in it]
+    faults = ["lost disks", "torn writes", "corrupted disks", "I/O errors"]
+    assert [it.split("  ")[0] for it in gaps] == [f"NOT CHECKED: {it}" for it in faults]
 
 
 def test_sets_with_one_order_and_layout_have_one_future():

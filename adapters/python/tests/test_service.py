@@ -277,7 +277,7 @@ serve(Echo, "it", claims=["without-reads", "{}"], {})
         ("responsive", 2, "--stress follower-slow,busy", 2, '"surviving-slow-followers"'),
         ("surviving-slow-followers", 2, "--stress recover,follower-slow,busy", 0, "responsive in"),
         ("surviving-slow-followers", 2, "--faults none", 0, "slow followers (add cut"),
-        ("responsive", 2, "--faults none", 0, 'hung disks (claim "surviving-gray-failures")'),
+        ("responsive", 2, "--faults none", 0, 'hung disks claim "surviving-gray-failures"'),
         ("surviving-gray-failures", 2, "--faults none", 0, "broken links (add cut"),
         ("surviving-gray-failures", 2, "--faults none", 0, "its node set no timer of 0 ticks"),
     ],
@@ -293,7 +293,7 @@ def test_a_latency_and_slow_followers_are_tested_only_if_declared(
 ) -> None:
     (tmp_path / "nodes.py").write_text(ECHO.format(claim, f"latency={latency}"))
     text = highwater(code, f"search --sequences 30 --ops 1..5 {options}", "nodes.py")
-    assert part in text, text
+    assert part in " ".join(text.split()), text
 
 
 def test_a_program_can_ask_for_few_cases(highwater: Run, tmp_path: Path) -> None:

@@ -4,7 +4,6 @@ import json
 import re
 from collections.abc import Callable
 from pathlib import Path
-from typing import Any
 
 import pytest
 
@@ -56,12 +55,6 @@ def stall(highwater: Run, tmp_path: Path) -> Run:
     return search
 
 
-def plot_of(picture: dict[str, Any]) -> dict[str, Any]:
-    kind = [it["name"] for it in picture["kinds"]].index("stall_plot")
-    (event,) = [it for it in picture["steps"][-1]["events"] if it["kind"] == kind]
-    return json.loads(event["values"][0])
-
-
 def test_committed_writes_without_an_answer_are_named(stall: Run) -> None:
     text = stall(MUTE, "none")
     assert "no write has been acknowledged" in text
@@ -81,7 +74,7 @@ def test_a_bounded_plot_accounts_for_every_write(stall: Run, tmp_path: Path) -> 
     (page,) = tmp_path.glob("pages/recovery-*.html")
     (data,) = re.findall('id="picture">(.*?)</script>', page.read_text(encoding="utf-8"))
     picture = json.loads(data)
-    plot = plot_of(picture)
+    plot = picture["stall"]["plot"]
     appended = max(it["offset"] for it in picture["entries"])
     waiting = [it for it in plot["requests"] if it["fate"] == "open"]
     assert len(waiting) <= 256 + 1 < appended == sum(it["count"] for it in waiting)

@@ -7,7 +7,7 @@ pub const STYLE: &str = include_str!("page.css");
 pub fn document(title: &str, body: &str) -> String {
     const PAGE: &str = "<!doctype html>\n<html lang=\"en\"><head><meta charset=\"utf-8\">\
         <meta name=\"viewport\" content=\"width=device-width\"><title>";
-    const LAYOUT: &str = include_str!("document.css");
+    const LAYOUT: &str = crate::unstable::DOCUMENT_STYLE;
     let title = escaped(title);
     format!(
         "{PAGE}{title} · Highwater</title><style>{STYLE}{LAYOUT}</style></head><body><main><h1>{title}</h1>{body}</main>\

@@ -5,6 +5,7 @@ use highwater_engine::model::{Checked, flaw};
 use highwater_engine::run::{Promise, caught, first_breach};
 use highwater_engine::scenario::Found;
 use highwater_engine::search::{Campaign, Ended, Source, Stop, Tally, shrink_all};
+use highwater_render::unstable::with_story;
 use highwater_render::{Picture, TEXT_WIDTH};
 use std::path::Path;
 
@@ -68,7 +69,8 @@ pub(crate) fn search<M: Checked>(
 
 /// The run of a finding, and where its scenario is.
 fn told<M: Checked>(finding: &Finding<M>, folder: Option<&Path>) -> String {
-    let run = Picture::of(&finding.file).text_of_a_finding(TEXT_WIDTH);
+    let picture = Picture::of(&finding.file);
+    let run = with_story(picture.text_of_a_finding(TEXT_WIDTH), &picture, TEXT_WIDTH);
     let scenario = finding.file.to_json();
     match folder.map(|folder| (folder.display(), finding.save(folder))) {
         Some((_, Ok(file))) => format!("{run}\nsaved as {}", file.display()),

@@ -5,8 +5,10 @@
 mod folder;
 mod output;
 mod search;
+mod suite;
 
 pub(crate) use folder::{scenarios_below, scenarios_in};
+pub(crate) use suite::{SimilarOption, Suite};
 
 use crate::lab::any::{AnyRegistration, AnyScenario};
 use crate::lab::options::InvariantOptions;
@@ -24,13 +26,15 @@ use highwater_engine::search::shrink::{Shrinker, Target};
 use highwater_engine::search::{Sequences, Source};
 use highwater_registry::any::{AnyModel, AnyOperation};
 use highwater_render::Picture;
-use highwater_types::PropertyId;
-use std::path::Path;
+use highwater_types::{PropertyId, Selection};
+use search::{Effort, SearchResult};
+use std::path::{Path, PathBuf};
 
 /// Number of similar runs that are searched for a liveness property.
 const ENDLESS_RUNS: u64 = 32;
 
 /// The result of a regression test.
+#[derive(Clone)]
 pub(crate) struct Regression {
     /// The saved run, under the rules of the test.
     picture: Picture,
@@ -40,9 +44,25 @@ pub(crate) struct Regression {
     runs: u64,
     /// Number of new runs that were searched, because the saved one no longer fits the code.
     searched: u64,
+    /// Whether time ran out for further runs.
+    is_cut_short: bool,
     outcome: Outcome,
 }
 
+/// A finding whose saved run is clean, and whose similar runs are still to be tried.
+pub(crate) struct Pending<'l> {
+    registered: &'l AnyRegistration,
+    path: PathBuf,
+    /// The finding under the rules of the test, and under those of its file.
+    file: AnyScenario,
+    as_saved: Option<AnyScenario>,
+    expected: Expectation,
+    /// The property that it has violated, and the checked ones.
+    property: PropertyId,
+    selection: Selection,
+}
+
+#[derive(Clone)]
 enum Outcome {
     Passed,
     /// The saved run violates an invariant.
@@ -69,20 +89,21 @@ impl Source<AnyModel> for Similar {
 }
 
 impl Regression {
-    /// Tests the finding in `path`.
-    pub(crate) fn of(
-        lab: &Lab,
+    /// Replays the finding in `path`. If something is pending, the test is undecided so far.
+    pub(crate) fn replay<'l>(
+        lab: &'l Lab,
         path: &Path,
         options: &RuleOptions,
         invariants: Option<&InvariantOptions>,
-    ) -> Result<Self, Failed> {
+    ) -> Result<(Self, Option<Pending<'l>>), Failed> {
         let text = text_in(path)?;
         let ruled = options.parse(lab, path, text.as_bytes(), Rules::OfProgram)?;
         let (file, usual) = (&ruled.file, ruled.file.usual());
         let selection =
             invariants.map_or(Ok(usual), |it| it.selection(&file.scenario.model, usual))?;
         let picture = ruled.picture(input::name(path), selection);
-        let (registered, mut searched) = (lab.author(path, text.as_bytes())?, 0);
+        let registered = lab.author(path, text.as_bytes())?;
+        let mut pending = None;
         let (runs, outcome) = match file.expectation {
             _ if !picture.violations.is_empty() => (0, Outcome::Violated),
             _ if file.cycle_from.is_some() => test_liveness(registered, file),
@@ -95,23 +116,47 @@ impl Regression {
             }
             Some(expected @ Expectation::Violated { property, .. }) => {
                 let as_saved = AnyScenario::parse(&registered.model, path, text.as_bytes()).ok();
-                let result =
-                    search::search(registered, file, as_saved.as_ref(), expected, selection);
-                searched = result.searched;
-                let outcome = match &result.violating {
-                    Some(run) => save_moved(run, file.found, path)?,
-                    None if result.is_conclusive => Outcome::Passed,
-                    None => Outcome::Outdated(renewal(
-                        as_saved.as_ref().unwrap_or(file),
-                        property,
-                        path,
-                    )),
-                };
-                (result.similar, outcome)
+                let (path, file) = (path.to_owned(), file.clone());
+                pending = Some(Pending {
+                    registered,
+                    path,
+                    file,
+                    as_saved,
+                    expected,
+                    property,
+                    selection,
+                });
+                (0, Outcome::Undecided("its similar runs were not tried"))
             }
             Some(Expectation::Clean) | None => (0, Outcome::Passed),
         };
-        Ok(Self { picture, options: options.typed(), runs, searched, outcome })
+        let options = options.typed();
+        Ok((Self { picture, options, runs, searched: 0, is_cut_short: false, outcome }, pending))
+    }
+
+    /// The test after its similar runs.
+    fn finished(self, pending: &Pending<'_>, effort: &Effort<'_>) -> Result<Self, Failed> {
+        let Pending { path, file, as_saved, property, .. } = pending;
+        let result = search::search(pending, effort);
+        let outcome = match &result.violating {
+            Some(run) => save_moved(run, file.found, path)?,
+            None if result.is_conclusive => Outcome::Passed,
+            None if result.is_cut_short => {
+                Outcome::Undecided("its run no longer fits the code, and time ran out for others")
+            }
+            None => Outcome::Outdated(renewal(as_saved.as_ref().unwrap_or(file), *property, path)),
+        };
+        let SearchResult { similar: runs, searched, is_cut_short, .. } = result;
+        Ok(Self { runs, searched, is_cut_short, outcome, ..self })
+    }
+
+    /// The number of similar runs.
+    pub(crate) const fn runs(&self) -> u64 {
+        self.runs
+    }
+
+    pub(crate) const fn is_cut_short(&self) -> bool {
+        self.is_cut_short
     }
 
     pub(crate) fn file(&self) -> &str {

@@ -6,6 +6,7 @@ use highwater_engine::model::Checked;
 use highwater_engine::run::{Scenario, Verdict};
 use highwater_engine::scenario::{Finding, ScenarioFile};
 use highwater_engine::search::shrink::{Shrinker, Target};
+use highwater_render::unstable::with_story;
 use highwater_render::{Picture, TEXT_WIDTH};
 use std::path::Path;
 
@@ -44,7 +45,8 @@ pub(crate) fn report<M: Checked>(scenario: Scenario<M>, verdict: &Verdict) -> Bu
             }
             None => quoted(&finding.file),
         };
-    let run = Picture::of(&finding.file).text_of_a_finding(TEXT_WIDTH);
+    let picture = Picture::of(&finding.file);
+    let run = with_story(picture.text_of_a_finding(TEXT_WIDTH), &picture, TEXT_WIDTH);
     format!("a violation of {title}\n\n{}\n\n{ending}", run.trim_end())
 }
 

@@ -11,7 +11,9 @@ use highwater_base::panics::caught;
 use highwater_base::text::lasting;
 use highwater_engine::model::{Checked, Model};
 use highwater_engine::symmetry::digest;
-use highwater_nodes::{Action, Fault, HintedCall as Call, Hosted, Level, Limit, Nodes, Value};
+use highwater_nodes::{
+    Action, Fault, HintedCall as Call, Hosted, Level, Limit, Nodes, Value, unstable,
+};
 
 pub(crate) fn of(hello: &Hello) -> Result<Nodes<Remote>, String> {
     check(hello)?;
@@ -58,6 +60,7 @@ pub(crate) fn of(hello: &Hello) -> Result<Nodes<Remote>, String> {
     hosted.roles = [Some(&hello.replica), hello.controller.as_ref()]
         .map(|it| it.map(role).unwrap_or_default());
     (hosted.reports_state, hosted.seeds) = (program().form != Form::Instance, hello.seeds);
+    hosted.can_report_state = hello.reports_state;
     hosted.is_zero_ambiguous = hello.omits_zero_epoch;
     hosted.draws.clone_from(&hello.draws);
     hosted.lengths = hello.steps.map(|[min, max]| min..=max);
@@ -280,6 +283,9 @@ fn wording(calls: &Calls) -> Vec<(&'static str, &'static str)> {
         (Call::SURVIVING_GRAY_FAILURES, r#""surviving-gray-failures""#),
         (Call::LATENCY, "`latency`"),
         (Call::VARYING, "the option's `values`"),
+        (unstable::OPTION_VALUES, option_values(calls)),
+        (unstable::ELECTABLE, "`electable`"),
+        (unstable::REFUSING_BELOW_MIN_INSYNC, r#""refusing-below-min-insync""#),
         (Call::LOSSES_IN_TURN, r#""losses-in-turn""#),
         (Call::CLOCK_RESET, r#""clock-resets""#),
         (Call::WITH_FENCING, "`Fencing`, or the claim `fencing`"),
@@ -300,4 +306,14 @@ fn wording(calls: &Calls) -> Vec<(&'static str, &'static str)> {
         (Call::EXCEPT_FOLLOWER_HW, except("follower-hw")),
     ];
     all.map(|(call, own)| (call.0, own)).into()
+}
+
+/// How the program's library declares the values of an option. Our libraries cannot say that in `calls`, because earlier
+/// releases would refuse the field. So another of their calls tells them apart.
+fn option_values(calls: &Calls) -> &'static str {
+    match calls.recovering.map(|it| it.0) {
+        Some("Node.is_recovering") => "Option(..., values=[...])",
+        Some("View.Recovering") => "Number{...}.Values(...)",
+        _ => "--NAME VALUE",
+    }
 }

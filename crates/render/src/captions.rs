@@ -5,6 +5,15 @@ use highwater_base::text::lasting;
 use highwater_engine::model::Checked;
 use highwater_engine::panel::EventKind;
 use highwater_engine::run::Failure;
+use serde::Serialize;
+
+/// All of them.
+#[derive(Debug, Serialize)]
+pub(super) struct Captions {
+    settings: &'static str,
+    advice: Option<&'static str>,
+    counts_from_zero: bool,
+}
 
 /// A fact about a whole run.
 #[derive(Clone, Copy)]
@@ -19,7 +28,7 @@ pub(super) enum Caption {
 
 impl Caption {
     /// The name of its kind. The prefix keeps it apart from a model's own events.
-    pub(super) const fn name(self) -> &'static str {
+    const fn name(self) -> &'static str {
         match self {
             Self::Settings => "caption_settings",
             Self::Advice => "caption_advice",
@@ -44,6 +53,15 @@ impl Picture {
 
     pub(super) fn caption(&self, caption: Caption) -> Option<&'static str> {
         self.kinds.iter().find(|it| it.name == caption.name()).map(|it| it.words)
+    }
+
+    /// `None` unless the model has nodes.
+    pub(super) fn captions(&self) -> Option<Captions> {
+        Some(Captions {
+            settings: self.caption(Caption::Settings)?,
+            advice: self.caption(Caption::Advice),
+            counts_from_zero: self.caption(Caption::CountsFromZero).is_some(),
+        })
     }
 
     pub(super) fn has_nodes(&self) -> bool {

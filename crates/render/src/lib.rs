@@ -4,6 +4,7 @@
 
 mod actor_text;
 mod captions;
+mod deliveries;
 mod fields;
 mod html;
 mod itf;
@@ -17,10 +18,14 @@ mod record;
 mod remarks;
 mod remedies;
 mod rust_test;
+mod stall;
 mod state;
 mod statistics;
+mod story;
 mod text;
 mod trace;
+#[doc(hidden)]
+pub mod unstable;
 mod vocabulary;
 mod wrap;
 

@@ -1,20 +1,21 @@
 //! What the events of nodes do not say by themselves: which messages are late, and which field a missing rule affects.
 //! Times are omitted from a counterexample that does not depend on them.
 
+use crate::deliveries::Delivery;
 use crate::{Event, Picture};
 use highwater_base::debug_text::differences;
 use highwater_engine::model::Checked;
-use highwater_engine::panel::{EventKind, Look, Tone, event_kinds};
+use highwater_engine::panel::{EventKind, Tone, event_kinds};
 use highwater_engine::run::{Failure, Phase, Remedy, Run, Scenario, caught};
 use highwater_engine::vocabulary::{NodeText, events};
 use highwater_types::Selection;
-use std::collections::{BTreeMap, HashMap};
+use std::collections::BTreeMap;
 
 /// Number of fields that a remark names.
 const FIELDS_MAX: usize = 3;
 
 event_kinds! {
-    LATE = "message_late", "{}" { labels: &["{0}", "late"], tone: Tone::Notable };
+    pub(super) LATE = "message_late", "{}" { labels: &["{0}", "late"], tone: Tone::Notable };
     pub(super) HARM = "harm", "{}" { labels: &["{0}"], tone: Tone::Bad };
 }
 
@@ -87,54 +88,13 @@ impl Picture {
         self.kinds.contains(&HARM)
     }
 
-    /// A remark for each message that arrives again, after a newer one of its link, or after one of its ends has
-    /// crashed or ceased to lead.
+    /// A remark for each late message.
     pub(super) fn late_messages(&self) -> Vec<Remark> {
-        let (mut remarks, mut moments) = (Vec::new(), self.moments());
-        // For each message, the step that has sent it, and whether it has arrived. For each link, the latest such step.
-        let (mut sent, mut newest) = (vec![(0, false); self.messages.len()], HashMap::new());
-        // For each actor, the last step in which it has crashed, and in which it has ceased to lead.
-        let [mut crashed, mut deposed] = [(); 2].map(|()| vec![0; self.actors.len()]);
-        while let Some((index, step, before, after)) =
-            moments.step().filter(|it| it.1.number.is_some())
-        {
-            for (event, number) in step.events.iter().filter_map(|it| Some((it, it.message?))) {
-                if *self.kind_of(event) == EventKind::SENT {
-                    sent[number].0 = index;
-                }
-                if *self.kind_of(event) != EventKind::DELIVERED {
-                    continue;
-                }
-                let (message, (at, is_copy)) = (&self.messages[number], sent[number]);
-                let (from, to) = (message.from, message.to);
-                let newest = newest.entry((from, to)).or_insert(0);
-                (*newest, sent[number].1) = (at.max(*newest), true);
-                let why = if crashed[from] > at {
-                    format!(" by an earlier process of {}", self.actors[from])
-                } else if crashed[to] > at {
-                    format!(", before {} restarted", self.actors[to])
-                } else if *newest > at {
-                    ", and overtaken".to_owned()
-                } else if is_copy || deposed[from].max(deposed[to]) > at {
-                    String::new()
-                } else {
-                    continue;
-                };
-                let when =
-                    if at == 0 { "at the start".to_owned() } else { format!("in step {at}") };
-                let words =
-                    format!("{}: sent {when}{why}", if is_copy { "a copy" } else { "late" });
-                remarks.push(Remark { step: index, kind: &LATE, actor: to, words });
-            }
-            for (actor, (old, new)) in before.actors.iter().zip(&after.actors).enumerate() {
-                if new.looks.has(Look::Down) && !old.looks.has(Look::Down) {
-                    crashed[actor] = index;
-                } else if old.looks.has(Look::Leads) && !new.looks.has(Look::Leads) {
-                    deposed[actor] = index;
-                }
-            }
-        }
-        remarks
+        let remark = |delivery: Delivery| {
+            let (step, actor) = (delivery.step, self.messages[delivery.message].to);
+            Some(Remark { step, kind: &LATE, actor, words: delivery.lateness_in_words(self)? })
+        };
+        self.deliveries().into_iter().filter_map(remark).collect()
     }
 
     /// Adds remarks, and numbers the events anew.

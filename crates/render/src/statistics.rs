@@ -1,11 +1,14 @@
 //! An HTML page for statistics of an engine, with bars and tables.
 
 use crate::{document, escaped};
+use highwater_base::page::STYLE;
+use highwater_base::unstable::DOCUMENT_STYLE as LAYOUT;
 
 /// A page that is filled section by section.
 #[derive(Clone, Debug)]
 pub struct Survey {
     title: String,
+    lead: String,
     body: String,
 }
 
@@ -38,7 +41,7 @@ pub struct Cell {
 impl Survey {
     /// A page that has only a title and a sentence.
     pub fn new(title: &str, lead: &str) -> Self {
-        Self { title: title.into(), body: format!("<p>{}</p>", escaped(lead)) }
+        Self { title: title.into(), lead: lead.into(), body: String::new() }
     }
 
     /// A bar chart. The length of a bar is logarithmic, so that small numbers stay visible.
@@ -47,7 +50,10 @@ impl Survey {
             return;
         }
         self.begin(heading, note);
-        self.body.push_str("<table class=\"bars\">");
+        self.body.push_str(
+            "<table class=\"bars\"><thead><tr><td></td><th scope=\"col\" class=\"number\">count</th>\
+             <td class=\"scale\" aria-hidden=\"true\">on a logarithmic scale</td><td></td></tr></thead>",
+        );
         let most = bars.iter().map(|bar| bar.number + bar.in_vain).max().unwrap_or(0);
         for Bar { name, number, in_vain, is_bad, words } in bars {
             let all = number + in_vain;
@@ -120,7 +126,22 @@ impl Survey {
 
     /// The HTML of the page.
     pub fn html(&self) -> String {
-        document(&self.title, &self.body)
+        document(&self.title, &format!("<p>{}</p>{}", escaped(&self.lead), self.body))
+    }
+
+    /// The page with the HTML `head` in place of its title and its sentence.
+    pub(super) fn html_after(&self, head: &str) -> String {
+        let Self { title, lead, body } = self;
+        let [title, lead] = [title, lead].map(|it| escaped(it));
+        let layout = include_str!("page/result.css");
+        format!(
+            "<!doctype html>\n<html lang=\"en\"><head><meta charset=\"utf-8\">\
+             <meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\
+             <link rel=\"icon\" href=\"data:,\"><title>{title} · Highwater</title>\
+             <style>{STYLE}{LAYOUT}{layout}</style></head><body>\
+             <header class=\"site\"><p><b>Highwater</b> {lead}</p></header>\
+             <main class=\"result\">{head}<div class=\"sections\">{body}</div></main></body></html>\n"
+        )
     }
 }
 

@@ -6,7 +6,6 @@ use crate::{Picture, RemedyPicture, ViolationPicture};
 use anstream::adapter::strip_str;
 use highwater_base::text::harmless;
 use highwater_base::verdict::{CLEAN, UNDECIDED};
-use highwater_engine::panel::Value;
 use highwater_engine::run::Phase;
 use highwater_engine::vocabulary::PLAIN_VIOLATION;
 use highwater_engine::vocabulary::events::STALL_SUMMARY;
@@ -172,10 +171,13 @@ impl Picture {
     }
 
     /// What has happened in the recovery, if the violation is a stall.
+    pub(super) fn stall_summary(&self, violation: &ViolationPicture) -> Option<&str> {
+        self.texts_in(violation.step, &STALL_SUMMARY).next()
+    }
+
+    /// The same as a sentence.
     fn stall_in_words(&self, violation: &ViolationPicture) -> Option<String> {
-        let events = &self.steps.get(violation.step)?.events;
-        let event = events.iter().find(|it| *self.kind_of(it) == STALL_SUMMARY)?;
-        let [Value::Text(summary)] = &event.values[..] else { return None };
+        let summary = self.stall_summary(violation)?;
         Some(match violation.operation {
             0 => format!("From its start, {summary}"),
             operation => format!("After operation {operation}, {summary}"),

@@ -1,6 +1,5 @@
 //! Gives the scripts of pages the texts and names that they must recognize in a picture.
 
-use crate::captions::Caption;
 use crate::{fields, later_phase, remarks};
 use highwater_engine::vocabulary::{self, events};
 use serde_json::{Value, json};
@@ -30,9 +29,6 @@ fn values() -> Value {
         "noValue": vocabulary::NO_VALUE,
         "beforeEpoch": vocabulary::BEFORE_EPOCH,
         "goal": vocabulary::THE_GOAL,
-        "settings": Caption::Settings.name(),
-        "advice": Caption::Advice.name(),
-        "countsFromZero": Caption::CountsFromZero.name(),
         "repeated": later_phase::REPEATED.name,
         "stallHeading": events::STALL_HEADING.name,
         "stallWaits": events::STALL_WAITS.name,

@@ -31,6 +31,8 @@ mod scenario_names;
 mod story;
 mod tables;
 mod trace;
+#[doc(hidden)]
+pub mod unstable;
 
 pub use bytes::Bytes;
 #[doc(hidden)]

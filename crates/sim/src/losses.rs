@@ -2,7 +2,7 @@
 
 use highwater_engine::panel::{Notice, Notices};
 use highwater_invariants::ledger::Promises;
-use highwater_invariants::{AckLevel, Fact, Ledger, Names};
+use highwater_invariants::{AckLevel, Entry, Fact, Ledger, Names, Offset};
 
 /// Headings of the notices about lost writes, by ack level.
 const LOSS_HEADINGS: [(AckLevel, &str); 2] = [
@@ -23,16 +23,23 @@ pub const COUNTED: &[&str] = &[
 /// Reports accepted writes that every replica has lost. This is not a violation: if every node loses its unsynced
 /// data, all copies of an entry can be lost although every rule was kept.
 pub fn report(ledger: &Ledger, names: &impl Names, notices: &mut Notices) {
+    let in_words = |offset, entry| {
+        format!("{} at offset {}", Fact::Entry(Some(entry)).in_words(names), names.place(offset))
+    };
+    report_in_words(ledger, &in_words, notices);
+}
+
+pub(crate) fn report_in_words(
+    ledger: &Ledger,
+    in_words: &dyn Fn(Offset, Entry) -> String,
+    notices: &mut Notices,
+) {
     let served = ledger.served_at_last();
     let revision = u64::from(ledger.losses()) << 2 | served.map_or(2, u64::from);
     let Some(notices) = notices.renew(revision) else { return };
     for (ack, heading) in LOSS_HEADINGS {
         for (offset, entry) in ledger.promises(ack).into_iter().flat_map(Promises::gone) {
-            let entry = Fact::Entry(Some(entry)).in_words(names);
-            notices.push(Notice {
-                heading,
-                words: format!("{entry} at offset {}", names.place(offset)),
-            });
+            notices.push(Notice { heading, words: in_words(offset, entry) });
         }
     }
     if let Some(served) = served.filter(|_| !notices.is_empty()) {

@@ -109,7 +109,8 @@ fn a_failed_recovery_shows_what_repeats_and_what_differs() {
             "the logs first differ at offset 1: node-1 has v1@3.1, node-2 has v1@3.1, node-3 has none",
         ],
     );
-    assert!(text.lines().count() < 60, "{text}");
+    let (report, story) = text.split_once("\nHow it happened:\n").unwrap();
+    assert!(report.lines().count() < 60 && story.lines().count() < 12, "{text}");
     assert!(run(&folder, "replay run.json --trace", 1).lines().count() > 1000);
     // The picture is cut, and must not refer to what it has lost.
     let picture: Value = serde_json::from_str(&run(&folder, "replay run.json --json", 1)).unwrap();

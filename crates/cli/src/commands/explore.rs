@@ -15,7 +15,7 @@ use crate::lab::output::{print, print_json, warn_of_overflow};
 use crate::lab::pages::Pages;
 use crate::lab::workers::{TEAM, WorkerOptions};
 use crate::lab::{Exit, Failed, Lab, interrupt, memory};
-use crate::report::{ExploreReport, Finding, next_steps, survey};
+use crate::report::{ExploreReport, Finding, Summary, next_steps, survey};
 use bytesize::ByteSize;
 use clap::Args;
 use highwater_base::stop;
@@ -26,7 +26,8 @@ use highwater_engine::explore::{
 };
 use highwater_engine::model::{Checked, Class, Facts};
 use highwater_registry::Registration;
-use highwater_render::Picture;
+use highwater_render::unstable::story_after;
+use highwater_render::{Picture, TEXT_WIDTH};
 use highwater_types::{Renaming, Selection};
 use std::path::PathBuf;
 use std::time::{Duration, Instant};
@@ -35,7 +36,7 @@ use std::time::{Duration, Instant};
 #[derive(Args, Debug)]
 #[command(after_help = "\
 Searches breadth-first, so it finds a shortest counterexample. `exhausted: clean` means that no state within the bounds
-violates an invariant, unless two states had the same fingerprint; the probability of that is printed.
+violates an invariant, unless two states had the same fingerprint.
 
 --operations write+submit=2,tick allows at most two writes or submits in total per path, any number of ticks, and
 nothing else. Refused operations do not count. --any-network needs no bound on deliveries and timeouts, and without
@@ -124,6 +125,10 @@ pub(crate) struct Explore {
     /// Write counterexamples into this folder
     #[arg(long, help_heading = OUTPUT, default_value = "findings", value_name = "DIR")]
     out: PathBuf,
+
+    /// Print all gaps, bounds and counts
+    #[arg(long, help_heading = OUTPUT, conflicts_with = "json")]
+    show_coverage: bool,
 
     /// Split the visited states among N workers of this process, to try out --hosts
     #[arg(long, help_heading = TEAM, value_name = "N", value_parser = clap::value_parser!(u16).range(1..=1024))]
@@ -339,10 +344,9 @@ impl Explore {
         time: Duration,
     ) -> Result<(), Failed> {
         // Findings are shown even if they cannot be saved.
-        let saved =
-            self.save(report.findings(), &|pages| survey::of_exploration(&report.json(), pages));
-        let files = saved.as_deref().unwrap_or_default();
         let seconds = time.as_secs_f64();
+        let saved = self.save(report.findings(), &|pages| report.html(pages, seconds));
+        let files = saved.as_deref().unwrap_or_default();
         let rate = explored.distinct() as f64 / seconds;
         if self.json {
             let mut json = report.json();
@@ -350,20 +354,31 @@ impl Explore {
             json["timing"] = serde_json::json!({"seconds": seconds, "states_per_second": rate});
             print_json(&json)?;
         } else {
-            let time = format!("in {seconds:.1} s ({rate:.0} states/s)");
-            print(&format!("{}{}", report.text(), self.ending(report.findings(), files, &time)))?;
+            let summary = report.summary(Some(seconds));
+            self.print(&report.runs_in_words(), &summary, report.findings(), files)?;
         }
         saved.map(drop)
     }
 
-    /// The last lines: how to replay the findings, the time, and what to do next.
-    fn ending<M: Checked>(&self, findings: &[Finding<M>], files: &[String], time: &str) -> String {
-        let replays =
-            files.iter().map(|file| format!("  {} replay {}\n", typed(), shell_quoted(file)));
-        let next = findings.first().zip(files.first()).map(|(finding, file)| {
-            next_steps(&finding.file, &Picture::of(&finding.file), file.as_ref(), &self.out)
-        });
-        format!("{}{time}\n{}", replays.collect::<String>(), next.unwrap_or_default())
+    /// Prints the `runs` of the findings and the summary, and then the first finding's story and its next steps.
+    fn print<M: Checked>(
+        &self,
+        runs: &str,
+        summary: &Summary,
+        findings: &[Finding<M>],
+        files: &[String],
+    ) -> Result<(), Failed> {
+        let mut text = runs.to_owned();
+        text += &if self.show_coverage { summary.whole_text() } else { summary.text() };
+        text.extend(files.iter().map(|it| format!("  {} replay {}\n", typed(), shell_quoted(it))));
+        if let Some(finding) = findings.first() {
+            let picture = Picture::of(&finding.file);
+            text += &story_after(runs, &picture, TEXT_WIDTH);
+            let next =
+                |file: &String| next_steps(&finding.file, &picture, file.as_ref(), &self.out);
+            text.extend(files.first().map(next));
+        }
+        print(&text)
     }
 
     /// Writes findings and pages, and returns the files of the findings.

@@ -10,7 +10,7 @@ use crate::lab::options::{ModelArguments, require_writable, thread_pool};
 use crate::lab::output::{error, print, print_json, warn_of_overflow};
 use crate::lab::{Exit, Failed, Lab, interrupt, parse};
 use crate::nightly::{FuzzPlan, Journal, Plan, Project, quarter_of};
-use crate::regression::scenarios_below;
+use crate::regression::{SimilarOption, Suite, scenarios_below};
 use crate::report::unshrunk;
 use crate::report::{NightlyResult, NightlyVerdict, Stage};
 use clap::Args;
@@ -33,8 +33,8 @@ use text::Text;
 #[derive(Args, Debug)]
 #[command(after_help = "\
 Replays stored scenarios, searches as `search` does and with every profile, disables each rule in turn, and runs the
-fuzz targets. Searches get half of --for, or all if nothing is fuzzed. Rules without a stored counterexample take at most
---for again (at least 10s). After a finding, the search for hidden causes takes at most a quarter of --for instead (at least
+fuzz targets. Searches get half of --for, or all if nothing is fuzzed; regression tests take up to a quarter of that.
+Rules without a stored counterexample take at most --for again (at least 10s). After a finding, the search for hidden causes takes at most a quarter of --for instead (at least
 5s), and shrinking --shrink-for. Building fuzz targets takes extra time. A stage that has nothing to check is left out.
 
 It checks the variant with all rules. If that has smaller bounds than `search`, it searches with both.
@@ -85,6 +85,9 @@ pub(crate) struct Nightly {
     #[arg(long, value_name = "DIR")]
     regression: Option<PathBuf>,
 
+    #[command(flatten)]
+    similar: SimilarOption,
+
     /// Folder with `regressions/`, whose files must end as they expect, and the seeds of fuzz targets [default: corpus,
     /// if it exists]
     #[arg(long, value_name = "DIR")]
@@ -97,6 +100,10 @@ pub(crate) struct Nightly {
     /// Skip the fuzz targets
     #[arg(long)]
     no_fuzz: bool,
+
+    /// Print all gaps, the stages, and how often each operation was applied and each invariant tested
+    #[arg(long, conflicts_with = "json")]
+    show_coverage: bool,
 
     /// Print JSON
     #[arg(long)]
@@ -116,7 +123,19 @@ impl Nightly {
         let fuzz_dir = self.fuzz_dir();
         let has_fuzz_crate = self.fuzz_dir.is_some() || fuzz_dir.join("Cargo.toml").is_file();
         let (pool, progress) = (thread_pool(self.threads)?, ProgressBar::new_spinner());
-        let test = |file: &Path| stored::regression_test(lab, file, model);
+        let regression_files = self.regression_files(lab)?;
+        let proceed = || !interrupt::is_requested() && stop::failure().is_none();
+        let say = |line: &str| progress.suspend(|| error(line));
+        let suite = Suite {
+            files: regression_files.as_deref().unwrap_or_default(),
+            lab,
+            replay: &|lab, file| stored::regression_test(lab, file, model),
+            similar: self.similar.similar,
+            time: None,
+            proceed: &proceed,
+            say: &say,
+            on_progress: &|done, all| progress.set_message(format!("{done} of {all} similar runs")),
+        };
         let summaries = Summaries::new(&self.out);
         let project = Project {
             // Fuzz targets start from the corpus, so a project that has them must have one.
@@ -128,7 +147,7 @@ impl Nightly {
             },
             wider: configuration.wider.clone(),
             configuration: Some(configuration.stage(registered, given)),
-            regression_tests: self.regression_files(lab)?.map(|files| (files, &test as _)),
+            regression_tests: regression_files.is_some().then_some(suite),
             sequences_max: self.sequences.unwrap_or(u64::MAX),
             shrink_for: self.shrink_for.unwrap_or(quarter_of(self.duration)),
             stored: &|| {
@@ -142,11 +161,7 @@ impl Nightly {
             picture: &|file| lab.read(file).ok().as_ref().map(Picture::of),
             // The end of the nightly run reports a file that cannot be written.
             publish: Some(&|result| drop(summaries.write(result))),
-            on_saved: &|invariant, file| {
-                progress.suspend(|| {
-                    error(&unshrunk::announcement(invariant, file));
-                });
-            },
+            on_saved: &|invariant, file| say(&unshrunk::announcement(invariant, file)),
         };
         require_writable(&self.out)?;
         let fuzz = FuzzPlan { project: fuzz_dir.into(), corpora: fuzz_dir.join("corpus") };
@@ -166,7 +181,6 @@ impl Nightly {
             fuzz: (has_fuzz_crate && !self.no_fuzz).then_some(fuzz),
         };
         interrupt::listen()?;
-        let proceed = || !interrupt::is_requested() && stop::failure().is_none();
         let journal = Journal::new(&plan, &project, &proceed);
         error(&format!(
             "seed {}; the result so far is in {}",
@@ -256,15 +270,20 @@ impl Nightly {
             }
             summaries.write(&result);
         }
-        let text = Text { result: &result, limits_sequences: self.sequences.is_some() };
         if self.json {
             print_json(&json!(result))?;
         } else {
+            let text = Text {
+                result: &result,
+                limits_sequences: self.sequences.is_some(),
+                shows_coverage: self.show_coverage,
+                out: &self.out,
+                story: summary::story(&result, journal),
+            };
             print(&text.report())?;
             if result.verdict == NightlyVerdict::Clean {
                 warn_of_overflow(journal.widest(), false)?;
             }
-            print(&text.ending(&self.out))?;
         }
         Ok(result.verdict.into())
     }

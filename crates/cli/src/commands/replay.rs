@@ -1,25 +1,27 @@
 //! `replay`: runs a scenario, and shows each step.
 
+mod regression;
 mod step;
 
 use crate::lab::any::{AnyRegistration, AnyScenario};
 use crate::lab::help::OUTPUT;
 use crate::lab::options::InvariantOptions;
-use crate::lab::output::{error, print, width};
+use crate::lab::output::{print, width};
 use crate::lab::pages::{Pages, free_name, require_place};
 use crate::lab::rules::{RuleOptions, Rules};
 use crate::lab::{Exit, Failed, Lab};
-use crate::regression::{Regression, scenarios_in};
+use crate::regression::{SimilarOption, scenarios_in};
 use crate::report::next_steps;
 use clap::Args;
 use highwater_base::files::replace;
 use highwater_base::input;
 use highwater_base::parallel::lock;
 use highwater_base::stop;
-use highwater_base::text::{counted, shell_quoted, typed};
+use highwater_base::text::{shell_quoted, typed};
 use highwater_base::verdict::VIOLATED;
 use highwater_engine::scenario::{Expectation, text_in};
-use highwater_engine::watch::{Unfinished, rescuing};
+use highwater_engine::watch::rescuing;
+use highwater_render::unstable::{Annotated, with_story};
 use highwater_render::{Picture, trace_json, trace_text};
 use highwater_trace::Trace;
 use serde::Serialize;
@@ -55,6 +57,9 @@ pub(crate) struct Replay {
     /// Test that the bugs of these findings are fixed: run them, and similar runs, under this program's rules
     #[arg(long, conflicts_with_all = ["step", "trace", "html", "mermaid", "itf", "rust_test", "trace_out"])]
     regression: bool,
+
+    #[command(flatten)]
+    similar: SimilarOption,
 
     #[command(flatten)]
     rules: RuleOptions,
@@ -218,47 +223,6 @@ impl Replay {
         Ok(files)
     }
 
-    fn test(&self, lab: &Lab, files: &[PathBuf]) -> Result<Exit, Failed> {
-        let tested = Mutex::new(Vec::new());
-        let report = |tested: &[Regression]| {
-            if self.json {
-                print(&tested.iter().map(|one| format!("{}\n", one.json())).collect::<String>())?;
-            } else {
-                print(&Regression::report(tested, width()))?;
-            }
-            Ok(tested.iter().map(Regression::exit).fold(Exit::Clean, Exit::and))
-        };
-        let test = |file: &PathBuf| {
-            let one = Regression::of(lab, file, &self.rules, Some(&self.invariants))?;
-            if one.exit() != Exit::Violated {
-                require_sound_program(file)?;
-            }
-            lock(&tested).push(one);
-            Ok::<_, Failed>(())
-        };
-        // A step that does not end leaves the earlier results as they are.
-        let rescue = |_: &Unfinished, _| {
-            let tested = lock(&tested);
-            let ended = report(&tested).map(|exit: Exit| exit.and(Exit::Undecided));
-            let (file, later) = (files[tested.len()].display(), files.len() - tested.len() - 1);
-            error(&format!(
-                "{file}: undecided, and {} not run",
-                counted(later as u64, "later test")
-            ));
-            Exit::code_of(ended)
-        };
-        let ended = rescuing(|| files.iter().try_for_each(test), &rescue);
-        let tested = lock(&tested);
-        let has_violation = tested.iter().any(|it| it.exit() == Exit::Violated);
-        if ended.is_err() && has_violation && stop::failure().is_some() {
-            let untested = counted((files.len() - tested.len()) as u64, "test");
-            error(&format!("{untested} without a result, because the program has failed"));
-        } else {
-            ended?;
-        }
-        report(&tested)
-    }
-
     /// What to do after the replay of a finding; may be empty.
     fn advice(&self, file: &Path, scenario: &AnyScenario, picture: &Picture) -> String {
         if !matches!(scenario.expectation, Some(Expectation::Violated { .. })) {
@@ -332,12 +296,13 @@ impl Replay {
         }
         if self.json {
             let trace = self.trace.then(|| trace_json(scenario)).transpose()?;
-            let json = serde_json::to_string(&Json { picture, trace })?;
+            let json = serde_json::to_string(&Json { picture: Annotated::of(picture), trace })?;
             return print(&format!("{json}\n"));
         }
         let whole = || trace_text(scenario) + &picture.text_of_further_violations();
         let trace = if self.trace { whole() } else { String::new() };
-        print(&format!("{}\n{trace}{}", file.display(), picture.coloured_text(width())))
+        let report = with_story(picture.coloured_text(width()), picture, width());
+        print(&format!("{}\n{trace}{report}", file.display()))
     }
 }
 
@@ -345,7 +310,7 @@ impl Replay {
 #[derive(Serialize)]
 struct Json<'p> {
     #[serde(flatten)]
-    picture: &'p Picture,
+    picture: Annotated<'p>,
     #[serde(skip_serializing_if = "Option::is_none")]
     trace: Option<Box<RawValue>>,
 }

@@ -122,7 +122,7 @@ pub(crate) struct Search {
     #[arg(long, help_heading = OUTPUT, default_value = "findings", value_name = "DIR")]
     out: PathBuf,
 
-    /// Print how often each operation was applied, and each invariant tested
+    /// Print all gaps, and how often each operation was applied and each invariant tested
     #[arg(long, help_heading = OUTPUT, conflicts_with_all = ["json", "calibrate"])]
     show_coverage: bool,
 

@@ -16,6 +16,7 @@ use highwater_engine::scenario::{Expectation, ScenarioFile, text_in};
 use highwater_engine::search::shrink::{Shrinker, Target};
 use highwater_registry::Registration;
 use highwater_render::Picture;
+use highwater_render::unstable::story_after;
 use indicatif::ProgressBar;
 use serde_json::json;
 use std::path::PathBuf;
@@ -153,10 +154,11 @@ impl Shrink {
             }))?;
         } else {
             let (run, next) = match in_time(self.shrink_for, || Picture::of(&finding.file)) {
-                Some(it) => (
-                    it.coloured_text_of_a_finding(width()),
-                    next_steps(&finding.file, &it, &file, &self.out),
-                ),
+                Some(it) => {
+                    let run = it.coloured_text_of_a_finding(width());
+                    let story = story_after(&run, &it, width());
+                    (run, story + &next_steps(&finding.file, &it, &file, &self.out))
+                }
                 None => (
                     unshrunk::not_drawn(&finding.file.scenario.model, &case.failure, &file),
                     String::new(),

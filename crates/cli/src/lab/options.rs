@@ -183,9 +183,11 @@ pub(crate) fn with_model_options(
             continue;
         }
         let is_list = option.help.as_ref().is_some_and(|help| help.defaults[0].contains(','));
+        let starts_with_letter = |it: &OptionHelp| it.defaults[0].starts_with(char::is_alphabetic);
+        let is_word = option.help.as_ref().is_some_and(starts_with_letter);
         let value_name = if is_list {
             "LIST"
-        } else if option.choices.is_empty() {
+        } else if option.choices.is_empty() && !is_word {
             "N"
         } else {
             "NAME"
@@ -204,7 +206,7 @@ pub(crate) fn with_model_options(
                 let default =
                     &defaults[if base == Base::Played { Base::Strict } else { base } as usize];
                 // A name, such as that of the first leader, only follows the drawn numbers.
-                let is_name = option.choices.is_empty() && default.starts_with(char::is_alphabetic);
+                let is_name = is_word && option.choices.is_empty() && default != "none";
                 let default = if is_drawn && draws && !is_name { "drawn" } else { default };
                 arg.help(format!("{words} [default: {default}]")).help_heading(heading.clone())
             }

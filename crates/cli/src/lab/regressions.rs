@@ -3,13 +3,14 @@
 use crate::check;
 use crate::lab::rules::RuleOptions;
 use crate::lab::{Exit, Lab};
-use crate::regression::{Regression, scenarios_in};
+use crate::regression::{Regression, Suite, scenarios_in};
 use crate::report::Coverage;
 use anstream::adapter::strip_str;
 use highwater_engine::model::{Checked, Model};
 use highwater_engine::search::SequenceOptions;
 use highwater_render::{Picture, TEXT_WIDTH};
-use std::path::{Path, PathBuf};
+use std::collections::BTreeMap;
+use std::path::Path;
 
 impl Lab {
     /// Searches every model with this number of sequences, like the command `search --require-coverage`. A violation is
@@ -70,13 +71,27 @@ impl Lab {
     /// If a finding fails or is undecided, if a file cannot be read, or if the folder has no scenario file.
     #[track_caller]
     pub fn check_regressions(&self, folder: impl AsRef<Path>) {
-        let test = |file: &PathBuf| Regression::of(self, file, &RuleOptions::default(), None);
-        let tested = scenarios_in(self, folder.as_ref())
-            .and_then(|files| files.iter().map(test).collect::<Result<Vec<_>, _>>());
-        let tested = match tested {
-            Ok(tested) => tested,
+        let files = match scenarios_in(self, folder.as_ref()) {
+            Ok(files) => files,
             Err(failed) => panic!("{}", failed.0),
         };
+        let suite = Suite {
+            files: &files,
+            lab: self,
+            replay: &|lab, file| Regression::replay(lab, file, &RuleOptions::default(), None),
+            similar: None,
+            time: None,
+            proceed: &|| true,
+            say: &|_| (),
+            on_progress: &|_, _| (),
+        };
+        let mut tested = BTreeMap::new();
+        if let Err(failed) =
+            suite.run(&mut |index, test| test.map(|it| drop(tested.insert(index, it))))
+        {
+            panic!("{}", failed.0);
+        }
+        let tested: Vec<_> = tested.into_values().collect();
         let report = strip_str(&Regression::report(&tested, TEXT_WIDTH)).to_string();
         assert!(tested.iter().all(|one| one.exit() == Exit::Clean), "\n{report}");
         print!("{report}");

@@ -1,7 +1,7 @@
 //! Checks that disabling any rule leads to a violation: in a stored scenario, or else in a search.
 
 use super::journal::Journal;
-use crate::report::{Ending, NightlyFinding};
+use crate::report::{Ending, NightlyFinding, PARTLY};
 use highwater_base::stop;
 use highwater_base::text::typed;
 use highwater_engine::model::{Checked, Rule, Scope, ablated, rules_off, rules_on};
@@ -87,8 +87,8 @@ pub(super) fn run<M: Checked>(journal: &Journal<'_, M>) -> (Ending, String) {
     }
     let remedy = "raise --for, or store their runs with `ablate --out corpus/regressions`";
     let names = out_of_time.join(", ");
-    let mark = if ending == Ending::Ran { "NOT CHECKED: " } else { "" };
-    (ending, format!("{did}; {mark}time ran out for {names}; {remedy}"))
+    let mark = if ending == Ending::Ran { PARTLY } else { "; " };
+    (ending, format!("{did}{mark}time ran out for {names}; {remedy}"))
 }
 
 /// Whether the model is of real code, for which each sequence draws a seed.

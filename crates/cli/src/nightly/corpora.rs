@@ -48,7 +48,7 @@ fn regressions<M: Checked>(
     folder: &Path,
     mut files: Vec<PathBuf>,
 ) -> (Ending, String) {
-    let tests = journal.project.regression_tests.iter().flat_map(|(files, _)| files);
+    let tests = journal.project.regression_tests.iter().flat_map(|suite| suite.files);
     let tests: Vec<_> = tests.filter_map(|file| file.canonicalize().ok()).collect();
     files.retain(|file| !file.canonicalize().is_ok_and(|file| tests.contains(&file)));
     if files.is_empty() {

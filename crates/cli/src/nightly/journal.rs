@@ -5,8 +5,8 @@ use super::plan::{Plan, Project};
 use super::saved::SavedRuns;
 use super::sighted::Search;
 use crate::report::{
-    Coverage, Ending, Example, NIGHTLY_FORMAT, NightlyFinding, NightlyResult, NightlyVerdict,
-    Searched, Stage, Symptoms, not_applicable_json,
+    Coverage, Ending, Example, Limitations, NIGHTLY_FORMAT, NightlyFinding, NightlyResult,
+    NightlyVerdict, Searched, Stage, Symptoms,
 };
 use highwater_base::parallel::lock;
 use highwater_base::stop;
@@ -23,7 +23,7 @@ pub(crate) struct Journal<'p, M: Checked> {
     pub(super) plan: &'p Plan<'p, M>,
     pub(super) project: &'p Project<'p, M>,
     pub(super) proceed: &'p (dyn Fn() -> bool + Sync),
-    not_applicable: Option<serde_json::Value>,
+    limitations: Limitations,
     /// No step of the model runs under this lock, because a step may never end.
     state: Mutex<State<M>>,
 }
@@ -62,9 +62,8 @@ impl<'p, M: Checked> Journal<'p, M> {
             unwritten: BTreeSet::new(),
             has_ended: false,
         };
-        let mut journal =
-            Self { plan, project, proceed, not_applicable: None, state: Mutex::new(state) };
-        journal.not_applicable = not_applicable_json(journal.widest(), true);
+        let limitations = Limitations::of(project.widest(plan));
+        let journal = Self { plan, project, proceed, limitations, state: Mutex::new(state) };
         journal.change(|_| ());
         journal
     }
@@ -131,7 +130,7 @@ impl<'p, M: Checked> Journal<'p, M> {
 
     /// The model with the widest bounds.
     pub(crate) fn widest(&self) -> &'p M {
-        self.project.wider.as_ref().map_or(&self.plan.model, |(wider, _)| wider)
+        self.project.widest(self.plan)
     }
 
     /// The shrunk run in a file.
@@ -169,13 +168,7 @@ impl<'p, M: Checked> Journal<'p, M> {
             stages,
             findings: Vec::new(),
             coverage: vec![
-                Coverage::with_reasons(
-                    model,
-                    &state.tally,
-                    model.usual(),
-                    self.not_applicable.as_ref(),
-                )
-                .to_json(),
+                Coverage::within(model, &state.tally, model.usual(), &self.limitations).to_json(),
             ],
             confidence: None,
             searched: state.has_ended.then(|| Searched::in_a_night(&state.tally)),

@@ -37,6 +37,7 @@ use highwater_engine::model::Checked;
 use highwater_engine::run::Scenario;
 use highwater_engine::watch::Unfinished;
 use saved::FailingRun;
+use std::time::{Duration, Instant};
 
 /// Runs all planned stages on the current rayon pool. `proceed` can end it early; `on_stage` is called at the start of
 /// each stage. A file that cannot be read or written makes the result incomplete.
@@ -71,12 +72,15 @@ impl<M: Checked> Journal<'_, M> {
     pub(crate) fn run(&self, on_stage: &mut dyn FnMut(&str)) -> Result<(), NightlyError> {
         on_stage("corpus");
         corpora::run(self)?;
-        if let Some((files, test)) = &self.project.regression_tests {
-            on_stage(regression_tests::STAGE);
-            self.stage(regression_tests::STAGE, || regression_tests::run(self, files, test));
+        let mut reserved = Duration::ZERO;
+        if let Some(suite) = &self.project.regression_tests {
+            let (time, started) = (searches::time_of(self.plan) / 4, Instant::now());
+            on_stage(Stage::REGRESSION_TESTS);
+            self.stage(Stage::REGRESSION_TESTS, || regression_tests::run(self, suite, time));
+            reserved = started.elapsed().min(time);
         }
         let for_proof = proof::share(self);
-        searches::run(self, for_proof.unwrap_or_default(), on_stage);
+        searches::run(self, reserved + for_proof.unwrap_or_default(), on_stage);
         // A search that was cut off has not saved its last violations.
         let cut_off = self.state().search.clone();
         if let Some(search) = cut_off {

@@ -1,7 +1,6 @@
 //! What a nightly run is given, and its fatal error.
 
-use crate::lab::Failed;
-use crate::regression::Regression;
+use crate::regression::Suite;
 use crate::report::{NightlyResult, Stage};
 use highwater_engine::model::Checked;
 use highwater_engine::run::Scenario;
@@ -50,8 +49,8 @@ pub(crate) struct Project<'p, M: Checked> {
     pub(crate) wider: Option<(M, String)>,
     /// The stage that names the configuration.
     pub(crate) configuration: Option<Stage>,
-    /// The files of the regression tests, if a folder of them is named, and the function that runs one.
-    pub(crate) regression_tests: Option<(Vec<PathBuf>, &'p Test<'p>)>,
+    /// The regression tests, if a folder of them is named. The nightly run sets their time.
+    pub(crate) regression_tests: Option<Suite<'p>>,
     /// The most sequences of a search, and the most states of a proof.
     pub(crate) sequences_max: u64,
     /// The time for shrinking, in all stages together.
@@ -66,7 +65,12 @@ pub(crate) struct Project<'p, M: Checked> {
     pub(crate) on_saved: &'p (dyn Fn(&str, &Path) + Sync),
 }
 
-pub(super) type Test<'p> = dyn Fn(&Path) -> Result<Regression, Failed> + Sync + 'p;
+impl<M: Checked> Project<'_, M> {
+    /// The model with the widest bounds.
+    pub(super) fn widest<'m>(&'m self, plan: &'m Plan<'_, M>) -> &'m M {
+        self.wider.as_ref().map_or(&plan.model, |(wider, _)| wider)
+    }
+}
 
 /// The result of replaying a scenario file.
 #[derive(Clone, Debug)]

@@ -1,38 +1,44 @@
 //! Runs findings as regression tests.
 
 use super::journal::Journal;
-use super::plan::Test;
 use crate::lab::{Exit, Failed};
-use crate::regression::Regression;
-use crate::report::{Ending, NightlyFinding, Symptoms};
+use crate::regression::{Regression, Suite};
+use crate::report::{Ending, NightlyFinding, PARTLY, Stage, Symptoms};
 use highwater_base::files::name_of;
 use highwater_base::text::counted;
 use highwater_engine::model::Checked;
 use highwater_render::TEXT_WIDTH;
-use std::path::{Path, PathBuf};
+use highwater_render::unstable::story_first;
+use std::collections::BTreeMap;
+use std::path::Path;
+use std::time::Duration;
 
-pub(super) const STAGE: &str = "regression tests";
-
+/// Replays all saved runs, and tries similar ones for the rest of this time.
 pub(super) fn run<M: Checked>(
     journal: &Journal<'_, M>,
-    files: &[PathBuf],
-    test: &Test<'_>,
+    suite: &Suite<'_>,
+    time: Duration,
 ) -> (Ending, String) {
+    let files = suite.files;
     if files.is_empty() {
         return (Ending::LeftOut, "the folder has no scenario file".into());
     }
-    let (mut tests, mut errors) = (Vec::new(), Vec::new());
-    for file in files.iter().take_while(|_| (journal.proceed)()) {
-        match test(file) {
+    let (mut tests, mut errors) = (BTreeMap::new(), Vec::new());
+    let mut on_result = |index, result: Result<Regression, Failed>| {
+        match result {
             Ok(test) => {
                 if test.exit() == Exit::Violated {
                     note(journal, &test);
                 }
-                tests.push(test);
+                tests.insert(index, test);
             }
             Err(Failed(why, _)) => errors.push(why),
         }
-    }
+        Ok(())
+    };
+    let ended = Suite { time: Some(time), ..*suite }.run(&mut on_result);
+    errors.extend(ended.err().map(|Failed(why, _)| why));
+    let tests: Vec<_> = tests.into_values().collect();
     let ended = |exit| tests.iter().filter(move |test| test.exit() == exit);
     let (passed, all) = (ended(Exit::Clean).count(), counted(files.len() as u64, "scenario"));
     let mut did = format!("{passed} of {all} passed");
@@ -43,6 +49,10 @@ pub(super) fn run<M: Checked>(
         }
     }
     did.extend(errors.iter().map(|why| format!("; {why}")));
+    if tests.iter().any(Regression::is_cut_short) && (journal.proceed)() {
+        let runs = counted(tests.iter().map(Regression::runs).sum::<u64>(), "similar run");
+        did.push_str(&format!("{PARTLY}time ran out after {runs}; raise --for"));
+    }
     let is_decided = errors.is_empty() && ended(Exit::Undecided).count() == 0;
     (if is_decided { journal.ending() } else { Ending::NotRun }, did)
 }
@@ -52,7 +62,7 @@ fn name(test: &Regression) -> String {
 }
 
 fn note<M: Checked>(journal: &Journal<'_, M>, test: &Regression) {
-    let run = test.failing().map(|run| run.text_of_the_expected(TEXT_WIDTH));
+    let run = test.failing().map(|run| story_first(run, TEXT_WIDTH));
     let explanation = format!("{}\n\n{}", test.reason(), run.unwrap_or_default());
     let signature = format!("regression-{}", name(test).trim_end_matches(".json"));
     // The searches may find the same bug again, and it may have an issue.
@@ -61,7 +71,7 @@ fn note<M: Checked>(journal: &Journal<'_, M>, test: &Regression) {
     let finding = NightlyFinding {
         command: Some(test.command()),
         file: Some(test.file().into()),
-        ..NightlyFinding::other(signature, STAGE, explanation)
+        ..NightlyFinding::other(signature, Stage::REGRESSION_TESTS, explanation)
     };
     journal.note_with(finding, symptoms);
 }

@@ -2,6 +2,7 @@
 
 use super::budget::{Share, quarter_of};
 use super::journal::Journal;
+use super::plan::Plan;
 use super::sighted::Search;
 use crate::report::{Ending, HIDDEN_SEQUENCES, NightlyFinding, worth_shrinking};
 use highwater_base::stop;
@@ -17,8 +18,14 @@ use xxhash_rust::xxh3::xxh3_64;
 /// The profiles together get one in so many parts of the time. The usual mix gets the rest: it suits the model.
 const PARTS: u32 = 4;
 
+/// The time of the searches, with the parts that other stages reserve.
+pub(super) fn time_of<M: Checked>(plan: &Plan<'_, M>) -> Duration {
+    let is_fuzzed = plan.fuzz.is_some() && !plan.targets.is_empty();
+    if is_fuzzed { plan.duration / 2 } else { plan.duration }
+}
+
 /// Searches with the usual mix, and then with every profile. If `search` has larger bounds, searches with both. The
-/// `reserved` part of their time is for another stage.
+/// `reserved` part of their time is for other stages.
 pub(super) fn run<M: Checked>(
     journal: &Journal<'_, M>,
     reserved: Duration,
@@ -31,9 +38,7 @@ pub(super) fn run<M: Checked>(
             vec![(wider, String::new()), (&plan.model, format!(" {options}"))]
         }
     };
-    let is_fuzzed = plan.fuzz.is_some() && !plan.targets.is_empty();
-    let time = if is_fuzzed { plan.duration / 2 } else { plan.duration };
-    let time = time.saturating_sub(reserved) / models.len() as u32;
+    let time = time_of(plan).saturating_sub(reserved) / models.len() as u32;
     let of_profile = (time / PARTS).checked_div(profiles.len() as u32).unwrap_or_default();
     let of_mix = time.saturating_sub(of_profile * profiles.len() as u32);
     // The time of the runs that were cut off. Otherwise each stage would wait for one.

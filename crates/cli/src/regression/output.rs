@@ -5,6 +5,7 @@ use crate::lab::Exit;
 use highwater_base::text::{counted, printable};
 use highwater_engine::run::Phase;
 use highwater_render::Picture;
+use highwater_render::unstable::with_story;
 use serde_json::{Value, json};
 
 /// The numbers of a run's refused operations, and of all.
@@ -46,7 +47,7 @@ impl Regression {
             (Outcome::Passed, (refused, all)) => {
                 let mut text = format!("{title} is clean in this run");
                 if self.runs > 0 {
-                    text += &format!(", and in {} similar ones", self.runs);
+                    text += &format!(", and in {}", counted(self.runs, "similar one"));
                 }
                 if refused > 0 {
                     text += &format!(
@@ -67,8 +68,9 @@ impl Regression {
     /// The first failing run, and the result of each test.
     pub(crate) fn report(tests: &[Self], width: usize) -> String {
         let first = tests.iter().find_map(Self::failing);
-        let mut text =
-            first.map_or(String::new(), |it| it.coloured_text_of_a_finding(width) + "\n");
+        let told =
+            |it: &Picture| with_story(it.coloured_text_of_a_finding(width), it, width) + "\n";
+        let mut text = first.map_or(String::new(), told);
         for test in tests {
             text += &format!(
                 "{} {}\n  {}\n",

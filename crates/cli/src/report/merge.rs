@@ -1,6 +1,6 @@
 //! Adds up the JSON of several searches as if one machine had run them.
 
-use crate::report::coverage::{Coverage, NOT_APPLICABLE, REMEDIES};
+use crate::report::coverage::{Coverage, NOT_APPLICABLE, REMEDIES, TEST_SCOPE};
 use crate::report::search::{GroupResult, SearchResult};
 use highwater_base::sort;
 use highwater_engine::run::Phase;
@@ -152,7 +152,11 @@ fn merge_groups(
 
 /// Adds numbers field by field; fields that are only in `other` are copied. If the structures differ, returns the path
 /// of the difference, which begins with `json_path`.
-fn add_numbers(sum: &mut Value, other: &Value, json_path: &str) -> Result<(), String> {
+pub(super) fn add_numbers(sum: &mut Value, other: &Value, json_path: &str) -> Result<(), String> {
+    if json_path.ends_with(TEST_SCOPE) {
+        // It has no counts, and follows from the options, which are the same.
+        return Ok(());
+    }
     if let (Value::Object(sum), Value::Object(other)) = (&mut *sum, other) {
         for (name, value) in other {
             if let Some(part) = sum.get_mut(name) {

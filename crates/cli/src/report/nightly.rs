@@ -90,10 +90,6 @@ impl Stage {
 }
 
 impl NightlyResult {
-    pub(crate) fn in_words(&self, confidence: &Confidence) -> String {
-        confidence.text_for(&[], self.counts().any(|it| it.has_situations()))
-    }
-
     /// The coverage of each shard.
     fn counts(&self) -> impl Iterator<Item = Coverage> {
         self.coverage.iter().map(Coverage::read)

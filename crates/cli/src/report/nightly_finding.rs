@@ -7,6 +7,7 @@ use highwater_engine::model::Checked;
 use highwater_engine::run::{Failure, NO_PANIC, Scenario};
 use highwater_engine::scenario::Found;
 use highwater_engine::watch::{PanicWords, Unfinished};
+use highwater_render::unstable::story_first;
 use highwater_render::{Picture, TEXT_WIDTH};
 use highwater_types::PropertyId;
 use serde::{Deserialize, Serialize};
@@ -52,7 +53,7 @@ impl NightlyFinding {
     /// A shrunk violation, saved in `file`. Its signature omits the operations, because one bug can shrink to many
     /// scenarios.
     pub fn of<M: Checked>(finding: &Finding<M>, file: &str, stage: &str, count: u64) -> Self {
-        let explanation = Picture::of(&finding.file).text_of_the_expected(TEXT_WIDTH);
+        let explanation = story_first(&Picture::of(&finding.file), TEXT_WIDTH);
         let named = Self::other(finding.kind_of_violation(), stage, explanation);
         Self { count, ..named.showing(finding, Some(Path::new(file))) }
     }
@@ -63,7 +64,7 @@ impl NightlyFinding {
         file: Option<&Path>,
         stage: &str,
     ) -> Self {
-        let explanation = example.picture.text_of_the_expected(TEXT_WIDTH);
+        let explanation = story_first(&example.picture, TEXT_WIDTH);
         Self::other(example.signature.clone(), stage, explanation).showing(&example.finding, file)
     }
 

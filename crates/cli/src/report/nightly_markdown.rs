@@ -1,8 +1,9 @@
 //! The result of a nightly run as Markdown, for a job's summary and for issues. Their readers do not have its files.
 
+use crate::report::markdown::{code, escaped, fenced, folded};
 use crate::report::{Ending, NightlyFinding, NightlyResult, Stage, coverage_text};
 use highwater_base::files::name_of;
-use highwater_base::text::{counted, cut, harmless, shell_quoted, typed};
+use highwater_base::text::{counted, cut, shell_quoted, typed};
 use serde_json::Value;
 use std::path::Path;
 
@@ -31,22 +32,10 @@ impl NightlyResult {
                 ));
             }
         }
-        let open = self.not_covered();
-        if !open.is_empty() {
-            text.push_str(&format!(
-                "\n**NOT TESTED** by the searches: {}\n",
-                escaped(&open.join(", "))
-            ));
+        if !self.findings.is_empty() {
+            text.push_str("\n## The searches\n");
         }
-        if let (Some(searched), Some(confidence)) = (&self.searched, &self.confidence) {
-            text.push_str(&format!(
-                "\nSearched without a violation: {} in {} of this program.\n\n```text\n{}```\n\n\
-                 Fuzz inputs build on earlier ones, so no such bound holds for them.\n",
-                counted(searched.sequences, "sequence"),
-                counted(searched.nights, "nightly run"),
-                self.in_words(confidence)
-            ));
-        }
+        text.push_str(&self.summary().markdown());
         text.push_str("\n## Stages\n\n| stage | | what it did | time |\n|---|---|---|---|\n");
         for Stage { name, ending, did, seconds } in &self.stages {
             let ending = match ending {
@@ -147,38 +136,4 @@ fn by_lines(scenario: &Value) -> String {
         _ => format!("  {}: {value}", Value::from(name.as_str())),
     });
     format!("{{\n{}\n}}", fields.collect::<Vec<_>>().join(",\n"))
-}
-
-fn folded(summary: &str, content: &str) -> String {
-    format!("\n<details><summary>{summary}</summary>\n\n{content}\n</details>\n")
-}
-
-/// At least `fewest` backticks, and more than `content` has in a row.
-fn backticks(fewest: usize, content: &str) -> String {
-    let longest = content.split(|letter| letter != '`').map(str::len).max().unwrap_or(0);
-    "`".repeat(fewest.max(longest + 1))
-}
-
-fn fenced(language: &str, content: &str) -> String {
-    let fence = backticks(3, content);
-    format!("{fence}{language}\n{content}\n{fence}\n")
-}
-
-fn code(text: &str) -> String {
-    let (ticks, blank) = (backticks(1, text), if text.contains('`') { " " } else { "" });
-    format!("{ticks}{blank}{}{blank}{ticks}", harmless(text))
-}
-
-/// A text on one line, in which nothing is markup.
-fn escaped(text: &str) -> String {
-    let mut escaped = String::new();
-    for letter in harmless(&text.replace('\n', " ")).chars() {
-        // Within a word, an underscore begins no emphasis.
-        let is_in_word = letter == '_' && escaped.ends_with(char::is_alphanumeric);
-        if r"\`*_[]<>|&~$#".contains(letter) && !is_in_word {
-            escaped.push('\\');
-        }
-        escaped.push(letter);
-    }
-    escaped
 }

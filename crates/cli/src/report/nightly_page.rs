@@ -1,5 +1,6 @@
-//! The result of a nightly run as a page: the verdict, the findings by cause, and the stages.
+//! The result of a nightly run as a page: the summary, the findings by cause, the stages, and the counts.
 
+use crate::report::survey::add_coverage;
 use crate::report::{Ending, NightlyFinding, NightlyResult};
 use highwater_base::text::{counted, cut};
 use highwater_render::{Cell, Survey};
@@ -11,7 +12,7 @@ impl NightlyResult {
     /// The page. Its links are relative to the folder of the summary.
     pub(crate) fn html(&self) -> String {
         let title = format!("Nightly run: {}", self.verdict);
-        let mut survey = Survey::new(&title, &self.headline());
+        let mut survey = Survey::new(&title, "nightly run");
         let heads = |names: &[&str]| names.iter().map(|&it| it.to_owned()).collect::<Vec<_>>();
         let causes = self.causes().into_iter().zip(1..);
         let rows = causes.flat_map(|(cause, number)| {
@@ -26,8 +27,6 @@ impl NightlyResult {
             &heads(&["cause", "violated", "known by", "length", "what happened"]),
             &rows.collect::<Vec<_>>(),
         );
-        let open = self.not_covered().into_iter().map(|name| vec![bad(name)]);
-        survey.table("Not tested by the searches", "", &[], &open.collect::<Vec<_>>());
         let stages = self.stages.iter().map(|stage| {
             let is_bad = matches!(stage.ending, Ending::NotRun | Ending::Interrupted);
             let ending = Cell { is_bad, ..stage.ending.in_words().to_owned().into() };
@@ -36,10 +35,8 @@ impl NightlyResult {
         });
         let head = heads(&["stage", "ending", "what it did", "time"]);
         survey.table("Stages", "", &head, &stages.collect::<Vec<_>>());
-        let bounds = self.confidence.iter().map(|it| self.in_words(it)).collect::<String>();
-        let bounds = bounds.lines().map(|line| vec![line.to_owned().into()]);
-        survey.table("What a clean search is worth", "", &[], &bounds.collect::<Vec<_>>());
-        survey.html()
+        add_coverage(&mut survey, &self.whole_coverage());
+        self.summary().page(survey)
     }
 }
 

@@ -1,18 +1,20 @@
-//! The result of `explore --any-network`, as text, as JSON and as a page.
+//! The result of `explore --any-network`: its verdict, and its JSON.
+
+mod summary;
 
 use crate::lab::Exit;
 use crate::report::Finding;
-use crate::report::coverage::{NOT_APPLICABLE, Named, not_applicable_json, not_applicable_text};
+use crate::report::coverage::{NOT_APPLICABLE, TEST_SCOPE, not_applicable_json};
 use crate::report::explore::{configuration_of, counterexample_json};
-use crate::report::survey::FindingPage;
+use crate::report::summary::scope_of;
 use highwater_base::account::UNCHECKED;
 use highwater_base::sort;
 use highwater_base::text::{counted, cut, printable};
 use highwater_engine::any_network::{End, Ladder, Rung, Task};
 use highwater_engine::model::Checked;
 use highwater_engine::run::NO_PANIC;
+use highwater_engine::unstable::{Gap, TestScope};
 use highwater_engine::vocabulary::Claim;
-use highwater_render::{Cell, Survey};
 use highwater_types::{PropertyId, Selection};
 use serde_json::{Value, json};
 use std::cmp::Reverse;
@@ -20,14 +22,7 @@ use std::collections::BTreeSet;
 
 const NETWORK: &str = "however messages are delayed, lost, duplicated or reordered";
 
-const ENDLESS: &str = "If that has no end, cap it in the node, leave it out of the node's identity, or bound its \
-    cause, as in --operations write=1,timeout=2.";
-
-const IDLE: &str = "Nodes that do nothing violate no invariant. Raise the bounds with --operations, or run `search` to see \
-    why the clients wait.\n";
-
-/// The most bounds that the text lists for the given cluster, for all others, and of those that were cut short.
-const LISTED_MAX: usize = 3;
+const UNAUDITED: &str = "`Hash` omits them, and the proof assumes that they do not matter";
 
 pub(crate) struct ProofReport<'r, M: Checked> {
     model: &'r M,
@@ -191,16 +186,24 @@ impl<'r, M: Checked> ProofReport<'r, M> {
         for claim in Claim::ALL {
             all.as_object_mut().and_then(|it| it.shift_remove(claim.name()));
         }
-        let fields: BTreeSet<_> = self.ended(End::Proved).flat_map(|it| &it.unaudited).collect();
-        if !fields.is_empty() {
-            let fields: Vec<_> = fields.iter().map(|it| format!("`{}`", printable(it))).collect();
-            let what = format!("all values of {}", cut(&listed(&fields), 200));
-            all[what] = format!(
-                "{UNCHECKED}`Hash` omits them, and the proof assumes that they do not matter"
-            )
-            .into();
+        if let Some(what) = self.unaudited() {
+            all[what] = format!("{UNCHECKED}{UNAUDITED}").into();
         }
         all
+    }
+
+    /// The fields that the identity of a node omits.
+    fn unaudited(&self) -> Option<String> {
+        let fields: BTreeSet<_> = self.ended(End::Proved).flat_map(|it| &it.unaudited).collect();
+        let fields: Vec<_> = fields.iter().map(|it| format!("`{}`", printable(it))).collect();
+        (!fields.is_empty()).then(|| format!("all values of {}", cut(&listed(&fields), 200)))
+    }
+
+    fn scope(&self) -> TestScope {
+        let mut scope = scope_of(self.model, false).unwrap_or_default();
+        scope.gaps.retain(|gap| Claim::ALL.iter().all(|claim| claim.name() != gap.subject));
+        scope.gaps.splice(..0, self.unaudited().map(|what| Gap::new(what).because(UNAUDITED)));
+        scope
     }
 
     /// The situations that the given cluster has reached, those that only others have, and the rest.
@@ -216,79 +219,6 @@ impl<'r, M: Checked> ProofReport<'r, M> {
 
     fn reason<'a>(&self, rung: &'a Rung) -> &'a str {
         if self.was_stopped && rung.is_interrupted { "stopped" } else { &rung.reason }
-    }
-
-    pub(crate) fn text(&self) -> String {
-        let mut text = format!("{}\n", self.conclusion());
-        if matches!(self.exit(), Exit::Violated | Exit::Nondeterministic) {
-            return text;
-        }
-        let shown = self.shown();
-        text.extend(shown.first().map(|it| format!("\n{}\n", self.sentence(it))));
-        for rung in shown.iter().skip(1) {
-            text.push_str(&format!("  The same holds with {}.\n", bounds_of(rung)));
-        }
-        if let more @ 1.. = self.largest().concat().len() - shown.len() {
-            text.push_str(&format!("  --html and --json list {more} more.\n"));
-        }
-        format!("{text}\n{}", self.caveats())
-    }
-
-    /// The few largest bounds of the first cluster, and those of others that reach further situations.
-    fn shown(&self) -> Vec<&'r Rung> {
-        let clusters = self.largest();
-        let Some((first, others)) = clusters.split_first() else { return Vec::new() };
-        let mut shown = vec![first[0]];
-        add_furthest(&mut shown, first, LISTED_MAX - 1);
-        add_furthest(&mut shown, &others.concat(), LISTED_MAX);
-        shown
-    }
-
-    /// What the proofs do not say, a line each.
-    fn caveats(&self) -> String {
-        let mut text = String::new();
-        for rung in self.ended(End::CutShort).take(LISTED_MAX) {
-            let (bounds, reason) = (bounds_of(rung), self.reason(rung));
-            text.push_str(&format!("NOT PROVED: {bounds} (cut short: {reason})\n"));
-        }
-        if let more @ 1.. = self.ended(End::CutShort).count().saturating_sub(LISTED_MAX) {
-            text.push_str(&format!("NOT PROVED: {more} more, which --html and --json list\n"));
-        }
-        if let Some(growth) = self.growth() {
-            text.push_str(&format!("{growth}. {ENDLESS}\n"));
-        }
-        if let Some(unserved) = self.unserved() {
-            text.push_str(&format!("{unserved}\n"));
-        }
-        if self.is_idle() {
-            text.push_str(IDLE);
-        }
-        if self.largest().is_empty() {
-            return text;
-        }
-        let given = format!("reached with {}", self.ladder.rungs[0].cluster);
-        let headings = [&given, "reached only in other clusters", "NEVER REACHED"];
-        for (heading, names) in headings.iter().zip(self.situations()).filter(|it| !it.1.is_empty())
-        {
-            text.push_str(&format!("{heading}: {}\n", printable(&names.join("; "))));
-        }
-        text.push_str(&format!("LEFT OUT: {}; `search` tests these\n", self.left_out().join(", ")));
-        for (what, names) in
-            [("NOT TESTED", self.untested(false)), ("NOT CHECKED", self.not_checked())]
-        {
-            if !names.is_empty() {
-                text.push_str(&format!("{what}: {}\n", names.join(", ")));
-            }
-        }
-        text.push_str(&not_applicable_text(&Named::read(&self.not_applicable())));
-        text.extend(self.ladder.terms.iter().map(|it| format!("{it}\n")));
-        text.push_str(&format!("configuration: {}\n", self.configuration()));
-        if !self.has_own_bounds {
-            text.push_str(
-                "For larger bounds, give more time with --for, or your own with --operations.\n",
-            );
-        }
-        text
     }
 
     fn configuration(&self) -> String {
@@ -325,6 +255,7 @@ impl<'r, M: Checked> ProofReport<'r, M> {
             "never_seen": self.untested(true),
             "not_checked": self.not_checked(),
             NOT_APPLICABLE: self.not_applicable(),
+            TEST_SCOPE: self.scope(),
         });
         if self.largest().is_empty() {
             // These qualify a proof.
@@ -333,40 +264,6 @@ impl<'r, M: Checked> ProofReport<'r, M> {
             }
         }
         json
-    }
-
-    pub(crate) fn html(&self, pages: &[FindingPage]) -> String {
-        let mut survey = Survey::new("Any network", &self.conclusion());
-        survey.links("Found", pages.iter().map(|one| (&*one.name, &*one.page)));
-        let proved = self.shown().into_iter().map(|it| vec![self.sentence(it).into()]);
-        survey.table("Proved", "", &[], &proved.collect::<Vec<_>>());
-        let open: Vec<_> = self.caveats().lines().map(|it| vec![it.to_owned().into()]).collect();
-        survey.table("Scope", "", &[], &open);
-        let rows = self.ladder.rungs.iter().map(|rung| {
-            let (words, is_bad) = (result_of(rung).to_owned(), rung.end != End::Proved);
-            let [bounds, options] = [bounds_of(rung), rung.options.clone()].map(Cell::from);
-            let [boxes, states] = [rung.boxes, rung.states].map(|it| Cell::from(it.to_string()));
-            vec![bounds, Cell { words, is_bad, page: None }, boxes, states, options]
-        });
-        let head = ["bounds", "result", "boxes", "states", "options for this rung alone"]
-            .map(String::from);
-        survey.table("Rungs", "The cheapest comes first.", &head, &rows.collect::<Vec<_>>());
-        survey.html()
-    }
-}
-
-/// Adds one of the rungs, and up to `most` while they reach further situations or test further invariants.
-fn add_furthest<'r>(shown: &mut Vec<&'r Rung>, rungs: &[&'r Rung], most: usize) {
-    for added in 0..most {
-        let news = |rung: &Rung| {
-            let reached =
-                rung.reached.iter().filter(|it| shown.iter().all(|old| !old.reached.contains(it)));
-            let tested =
-                shown.iter().fold(rung.tested.bits(), |bits, old| bits & !old.tested.bits());
-            reached.count() + tested.count_ones() as usize
-        };
-        let best = rungs.iter().filter(|it| !shown.contains(it)).min_by_key(|it| Reverse(news(it)));
-        shown.extend(best.filter(|it| added == 0 || news(it) > 0));
     }
 }
 

@@ -1,8 +1,8 @@
 //! The result of a search: one structure for JSON files, the terminal and merging.
 
 use crate::report::coverage::{Coverage, coverage_nonsense, coverage_text};
-use crate::report::summary::summary;
-use crate::report::{Confidence, SearchVerdict, fixed_in_words};
+use crate::report::summary::ROOM;
+use crate::report::{Confidence, SearchVerdict, Summary, fixed_in_words};
 use highwater_base::sort;
 use highwater_base::text::{counted, shell_quoted, typed};
 use highwater_engine::run::{NO_PANIC, Phase};
@@ -12,6 +12,9 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use std::collections::BTreeSet;
 use std::path::Path;
+
+/// A search of fewer sequences has missed known bugs of our own models.
+const FEW_SEQUENCES: u64 = 10_000;
 
 /// The format of a search's JSON.
 pub const SEARCH_FORMAT: &str = "highwater-search/1";
@@ -185,12 +188,11 @@ impl SearchResult {
         Some(Confidence::of(clean, seen, unseen))
     }
 
-    /// The parameters that all sequences share, on one line; empty if there are none.
-    fn configuration_in_words(&self) -> String {
-        let Some(constants) = self.options["configuration"].as_object() else {
-            return String::new();
-        };
-        let constants = constants.iter().map(|(name, value)| {
+    /// The parameters that all sequences share, without the `omitted` ones; may be empty.
+    fn parameters_in_words(&self, omitted: &[&str]) -> String {
+        let constants = self.options["configuration"].as_object().into_iter().flatten();
+        let constants = constants.filter(|(name, _)| !omitted.contains(&name.as_str()));
+        let constants = constants.map(|(name, value)| {
             let value = value.as_str().map_or_else(|| value.to_string(), str::to_owned);
             format!("{} {value}", name.replace('_', " "))
         });
@@ -198,7 +200,14 @@ impl SearchResult {
             let names: Vec<_> = all.iter().filter_map(|it| it.as_str()).collect();
             format!("; some runs vary {}", names.join(", ").replace('_', " "))
         });
-        format!("configuration: {}{varied}\n", constants.collect::<Vec<_>>().join(", "))
+        let constants = constants.collect::<Vec<_>>().join(", ");
+        if constants.is_empty() { constants } else { constants + &varied }
+    }
+
+    /// The same on a line of its own.
+    fn configuration_in_words(&self) -> String {
+        let parameters = self.parameters_in_words(&[]);
+        if parameters.is_empty() { parameters } else { format!("configuration: {parameters}\n") }
     }
 
     /// Whether the user deselected all invariants, or the model has none.
@@ -273,58 +282,130 @@ impl SearchResult {
 
     /// The report in words, without the scenarios.
     pub fn text(&self) -> String {
+        self.text_showing(false)
+    }
+
+    /// The same, perhaps with the tables of `--show-coverage`.
+    pub(crate) fn text_showing(&self, shows_coverage: bool) -> String {
         let kinds = self.findings.chunk_by(|one, other| one.kind() == other.kind());
         let mut kinds: Vec<Vec<_>> = kinds.map(|findings| findings.iter().collect()).collect();
         for findings in &mut kinds {
             sort::by_key(findings, |finding| size(finding));
         }
-        self.text_by_cause(&kinds)
+        self.text_by_cause(&kinds, shows_coverage)
     }
 
-    /// Like [`SearchResult::text`], with the findings divided by their causes. Each begins with its example.
-    pub(crate) fn text_by_cause(&self, causes: &[Vec<&FindingResult>]) -> String {
-        // Times are optional, so missing ones count as 0.
-        let number = |field: &str| self.timing[field].as_f64().unwrap_or(0.0);
-        let verdict = format!(
-            "{}{}: {}, seed {}, {}, {} in {:.1} s ({:.0} operations/s){}{}\n",
+    /// The verdict, and the size of the search.
+    fn headline(&self) -> String {
+        format!(
+            "{}{}: {}, seed {}, {}, {} in {:.1} s",
             self.verdict,
             self.reservation(),
             self.variant,
             self.seed,
             counted(self.sequences, "sequence"),
             counted(self.operations, "operation"),
-            number("seconds"),
-            number("operations_per_second"),
-            self.lengths_in_words(),
-            fixed_in_words(&self.options["fixed"]),
-        );
-        let configuration = self.configuration_in_words();
-        let asked_for = &self.options["invariants"];
-        let coverage = self.counts();
-        if !self.findings.is_empty() {
-            let found = Self::findings_in_words(causes);
-            // A finding of nodes has its own settings, which may not be these.
-            if coverage.has_situations() {
-                return format!("{found}\n{verdict}");
-            }
-            return format!("{found}{}\n{configuration}{verdict}", coverage.in_short(asked_for));
-        }
-        let confidence =
-            self.confidence.as_ref().map(|it| it.text_for(&[], coverage.has_situations()));
-        verdict + &configuration + &summary(&coverage, asked_for) + &confidence.unwrap_or_default()
+            self.timing_of("seconds"),
+        )
     }
 
-    /// What follows the report: the tables of `--show-coverage`, or else a pointer to that option.
-    pub(crate) fn appendix(&self, shows_coverage: bool) -> String {
-        if shows_coverage {
-            let is_due = !self.findings.is_empty() && self.counts().has_situations();
-            let configuration = if is_due { self.configuration_in_words() } else { String::new() };
-            configuration + &coverage_text(&self.coverage)
-        } else if self.findings.is_empty() {
-            "--show-coverage prints the counts of each operation and invariant\n".into()
-        } else {
-            String::new()
+    /// Times are optional, so missing ones count as 0.
+    fn timing_of(&self, field: &str) -> f64 {
+        self.timing[field].as_f64().unwrap_or(0.0)
+    }
+
+    /// Like [`SearchResult::text`], with the findings divided by their causes. Each begins with its example.
+    pub(crate) fn text_by_cause(
+        &self,
+        causes: &[Vec<&FindingResult>],
+        shows_coverage: bool,
+    ) -> String {
+        let coverage = self.counts();
+        if self.findings.is_empty() {
+            let summary = self.summary();
+            return if shows_coverage {
+                summary.whole_text() + &coverage.tables("")
+            } else {
+                summary.text()
+            };
         }
+        let rate = self.timing_of("operations_per_second");
+        let lengths = self.lengths_in_words();
+        let fixed = fixed_in_words(&self.options["fixed"]);
+        let verdict = format!("{} ({rate:.0} operations/s){lengths}{fixed}\n", self.headline());
+        let found = Self::findings_in_words(causes);
+        let configuration = self.configuration_in_words();
+        let tables = if shows_coverage { coverage_text(&self.coverage) } else { String::new() };
+        // A finding of nodes has its own settings, which may not be these.
+        if coverage.has_situations() {
+            let configuration = if shows_coverage { &configuration } else { "" };
+            return format!("{found}\n{verdict}{configuration}{tables}");
+        }
+        let tested = coverage.in_short(&self.options["invariants"]);
+        format!("{found}{tested}\n{configuration}{verdict}{tables}")
+    }
+
+    /// What the search has tested, and what is left.
+    pub(super) fn summary(&self) -> Summary {
+        let coverage = self.counts();
+        let scope = coverage.scope();
+        let mut summary = Summary::new(self.headline() + &fixed_in_words(&self.options["fixed"]));
+        summary.add_tested(&coverage);
+        let omitted = self.told_in_words(scope.faults.len());
+        let lengths =
+            if coverage.has_situations() { String::new() } else { self.lengths_in_words() };
+        summary.fact(
+            "With",
+            (self.parameters_in_words(omitted) + &lengths).trim_start_matches(", ").into(),
+        );
+        summary.detail(format!(
+            "{:.0} operations/s{}",
+            self.timing_of("operations_per_second"),
+            self.lengths_in_words()
+        ));
+        let configuration = self.configuration_in_words();
+        configuration.lines().for_each(|line| summary.detail(line.into()));
+        let mut untested = coverage.untested_of(&self.options["invariants"]);
+        untested.extend(coverage.unmet_claims(|_| true));
+        summary.add_open(&coverage, &untested);
+        if let Some(confidence) = &self.confidence {
+            summary.add_confidence(confidence, &coverage);
+        }
+        if self.findings.is_empty() && self.verdict != SearchVerdict::Nondeterministic {
+            summary.then(&self.next_step(!untested.is_empty(), scope.can_be_proved));
+        }
+        summary
+    }
+
+    /// The parameters that a summary omits, because it has this number of faults in words. The list of faults stays if it
+    /// has more, as one that has no effect, and if it fits a row.
+    fn told_in_words(&self, faults: usize) -> &'static [&'static str] {
+        let list = self.options["configuration"]["faults"].as_str().unwrap_or_default();
+        match faults {
+            0 => &[],
+            _ if list.split(',').count() > faults && list.len() < ROOM => &["copies"],
+            _ => &["faults", "copies"],
+        }
+    }
+
+    fn next_step(&self, has_untested: bool, can_be_proved: bool) -> String {
+        let minutes = (self.timing_of("seconds") * 10.0 / 60.0).round().max(1.0);
+        let longer = format!("Search longer with `--for {minutes}m`");
+        let step = match self.verdict {
+            SearchVerdict::Undecided => {
+                return "Remove the cause that the first line names, and search again.".into();
+            }
+            _ if self.sequences < FEW_SEQUENCES => {
+                let verb = if self.sequences == 1 { "is" } else { "are" };
+                format!("{} {verb} few. {longer}", counted(self.sequences, "sequence"))
+            }
+            _ if has_untested => {
+                return format!("{longer}, or find out why no run tests the first gap.");
+            }
+            _ => "Search other sequences every night with `nightly`".into(),
+        };
+        let proof = if can_be_proved { ", or prove it with `explore --any-network`" } else { "" };
+        format!("{step}{proof}.")
     }
 
     /// Returns the place and description of a value that no search can produce, if there is one, so that a damaged file

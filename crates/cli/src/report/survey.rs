@@ -1,9 +1,12 @@
 //! Pages about coverage, made from the JSON output of commands.
 
 use crate::report::coverage::{Coverage, Named, OperationCounts};
+use crate::report::summary::Label;
+use crate::report::{SearchResult, Summary};
 use highwater_base::sort;
 use highwater_base::text::counted;
 use highwater_render::{Bar, Cell, Survey};
+use serde::Deserialize;
 use serde_json::Value;
 
 /// The page of a finding.
@@ -19,25 +22,29 @@ pub struct FindingPage {
 
 /// The coverage of a search: operations and their outcomes, properties, branches of the protocol, and findings.
 pub fn of_search(result: &Value, pages: &[FindingPage]) -> String {
-    let [verdict, variant] = ["verdict", "variant"].map(|name| words(&result[name]));
-    let [sequences, operations] =
-        ["sequences", "operations"].map(|name| result[name].as_u64().unwrap_or(0));
-    let lead = format!(
-        "{verdict}: {variant}, seed {}, {}, {}",
-        result["seed"],
-        counted(sequences, "sequence"),
-        counted(operations, "operation"),
-    );
-    let mut survey = Survey::new("Search coverage", &lead);
+    let mut survey = Survey::new("Search coverage", "search");
     survey.links("Found", pages.iter().map(|one| (&*one.name, &*one.page)));
-    let coverage = Coverage::read(&result["coverage"]);
-    let operations = coverage.operations.iter().map(|(name, counts)| {
+    add_coverage(&mut survey, &Coverage::read(&result["coverage"]));
+    // Programs can pass any JSON.
+    let summary = SearchResult::deserialize(result).map_or_else(
+        |_| Summary::new(format!("{}: {}", words(&result["verdict"]), words(&result["variant"]))),
+        |result| result.summary(),
+    );
+    summary.page(survey)
+}
+
+/// Adds the counts of searches. Operations that the model lacks are left out.
+pub(super) fn add_coverage(survey: &mut Survey, coverage: &Coverage) {
+    let operations = coverage.operations.iter().filter(|(_, counts)| !counts.absent);
+    let operations = operations.map(|(name, counts)| {
         let &OperationCounts { applied, refused, .. } = counts;
         let mut reasons: Vec<_> = counts.refusals.iter().map(|(why, count)| (count, why)).collect();
         sort::by(&mut reasons, |one, other| other.cmp(one));
         let reasons: Vec<_> =
             reasons.iter().map(|(count, why)| format!("{count}× {why}")).collect();
-        let words = if refused == 0 {
+        let words = if applied + refused == 0 {
+            "never applied".into()
+        } else if refused == 0 {
             String::new()
         } else {
             format!("{refused} refused: {}", reasons.join(", "))
@@ -85,7 +92,6 @@ pub fn of_search(result: &Value, pages: &[FindingPage]) -> String {
         "Number of sequences that reached each.",
         &reached(&coverage.situations()),
     );
-    survey.html()
 }
 
 /// The coverage of an exploration: levels, tested properties, and untested ones.
@@ -99,7 +105,23 @@ pub fn of_exploration(result: &Value, pages: &[FindingPage]) -> String {
         counted(distinct, "distinct state"),
         result["generated"],
     );
-    let mut survey = Survey::new("Exploration coverage", &lead);
+    let mut summary = Summary::new(lead);
+    for (field, label) in [
+        ("never_seen", Label::NeverSatisfied),
+        ("not_tested", Label::NotTested),
+        ("undecided", Label::Undecided),
+        ("not_checked", Label::NotChecked),
+        ("left_out", Label::LeftOut),
+        ("never_applied", Label::NeverApplied),
+    ] {
+        let names: Vec<_> = result[field].as_array().into_iter().flatten().map(words).collect();
+        summary.names(label, &names, None);
+    }
+    summary.page(counts_of_exploration(result, pages))
+}
+
+pub(super) fn counts_of_exploration(result: &Value, pages: &[FindingPage]) -> Survey {
+    let mut survey = Survey::new("Exploration coverage", "exploration");
     survey.links("Found", pages.iter().map(|one| (&*one.name, &*one.page)));
     let levels = result["levels"].as_array().into_iter().flatten().enumerate();
     let levels = levels.map(|(depth, states)| {
@@ -125,19 +147,7 @@ pub fn of_exploration(result: &Value, pages: &[FindingPage]) -> String {
         "How often the premise of each invariant held.",
         &tested.collect::<Vec<_>>(),
     );
-    let open = [
-        ("never_applied", "operations that never applied"),
-        ("never_seen", "reachability properties that no state satisfies"),
-        ("left_out", "operations that the bounds left out"),
-        ("not_checked", "invariants that were not checked"),
-        ("undecided", "invariants on which the checker gave up"),
-    ];
-    let open = open.iter().filter_map(|(field, what)| {
-        let names: Vec<_> = result[field].as_array()?.iter().map(words).collect();
-        (!names.is_empty()).then(|| vec![Cell::from((*what).to_owned()), names.join(", ").into()])
-    });
-    survey.table("Left open", "", &[], &open.collect::<Vec<_>>());
-    survey.html()
+    survey
 }
 
 /// The property that detects the absence of each rule. `pages` has the page of each rule's shortest scenario.

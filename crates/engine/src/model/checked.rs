@@ -8,6 +8,7 @@ use crate::panel::{Notices, Story};
 use crate::recoveries::Recoveries;
 use crate::search::Sequences;
 use crate::search::shrink::Target;
+use crate::unstable::Hooks;
 use crate::vocabulary::Claim;
 use highwater_base::dice::Dice;
 use highwater_types::{Evidence, Findings, Numbered, PropertyId, Renaming, Selection};
@@ -44,6 +45,12 @@ pub trait Checked: Model {
     #[doc(hidden)]
     fn left_open(&self, _is_search: bool) -> Vec<(String, String)> {
         Vec::new()
+    }
+
+    /// The [unstable](crate::unstable) hooks of nodes; `None` for other models.
+    #[doc(hidden)]
+    fn unstable_hooks(&self) -> Option<&dyn Hooks> {
+        None
     }
 
     /// The generator for searches, unless the model's registration names another.

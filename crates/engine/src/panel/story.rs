@@ -285,30 +285,36 @@ impl Story {
 
     /// Reports that a message is sent. `id` is the model's own number for it.
     pub fn send(&mut self, id: u64, from: usize, to: usize, words: impl Into<String>) {
-        let message =
-            Message { from, to, words: words.into(), arrivals: Vec::new(), duplicated: false };
-        let place = self.messages.len();
-        self.messages.push(message);
+        let place = self.add_message(from, to, words.into());
         self.places.insert(id, place);
+    }
+
+    /// Reports that a message is sent, and returns its index.
+    pub(crate) fn add_message(&mut self, from: usize, to: usize, words: String) -> usize {
+        let place = self.messages.len();
+        self.messages.push(Message { from, to, words, arrivals: Vec::new(), duplicated: false });
         self.push(&EventKind::SENT, Some(from), Vec::new(), Some(place));
+        place
     }
 
     /// Reports that a message arrives.
     pub fn deliver(&mut self, id: u64) {
-        if let Some(place) = self.arrive(id, Fate::Delivered, "") {
-            self.push(
-                &EventKind::DELIVERED,
-                Some(self.messages[place].to),
-                Vec::new(),
-                Some(place),
-            );
+        if let Some(&place) = self.places.get(&id) {
+            self.deliver_at(place);
         }
+    }
+
+    /// Reports that the message with this index arrives.
+    pub(crate) fn deliver_at(&mut self, place: usize) {
+        self.arrive(place, Fate::Delivered, "");
+        self.push(&EventKind::DELIVERED, Some(self.messages[place].to), Vec::new(), Some(place));
     }
 
     /// Reports that a message is lost, and why. `called` is its number or its content, `receiver` the name of its
     /// receiver.
     pub fn lose(&mut self, id: u64, called: Value, receiver: String, why: &str) {
-        if let Some(place) = self.arrive(id, Fate::Dropped, why) {
+        if let Some(&place) = self.places.get(&id) {
+            self.arrive(place, Fate::Dropped, why);
             let values = vec![called, receiver.into(), why.into()];
             self.push(&EventKind::DROPPED, Some(self.messages[place].from), values, Some(place));
         }
@@ -402,12 +408,10 @@ impl Story {
         self.before + self.events.len()
     }
 
-    fn arrive(&mut self, id: u64, fate: Fate, why: &str) -> Option<usize> {
-        let place = self.places.get(&id).copied()?;
+    fn arrive(&mut self, place: usize, fate: Fate, why: &str) {
         let arrival = Arrival { event: self.next(), fate, why: why.into() };
         self.messages[place].arrivals.push(arrival);
         self.last_arrived = Some(place);
-        Some(place)
     }
 
     fn push(

@@ -40,7 +40,8 @@ macro_rules! faults {
 
         /// The help of `--faults`.
         pub(crate) const HELP: &str =
-            concat!("Faults to survive: ", $($name, ", ",)* "or none; limit one as in crash=1 or lose_disk=minority");
+            concat!("Faults to survive: ", $($name, ", ",)* "or none; limit one as in crash=1 or lose_disk=minority; \
+                add to the default as in +controller");
     };
 }
 
@@ -110,10 +111,16 @@ impl Fault {
         ATTRIBUTES[self as usize] >> attribute as u16 & 1 == 1
     }
 
-    /// The faults with an attribute, in the order of the table.
+    /// All faults, in the order of the table.
+    #[inline]
+    pub(crate) fn all() -> impl Iterator<Item = Self> {
+        NAMED.iter().map(|it| it.0)
+    }
+
+    /// Those with an attribute.
     #[inline]
     pub(crate) fn with(attribute: Attribute) -> impl Iterator<Item = Self> {
-        NAMED.iter().map(|it| it.0).filter(move |it| it.is(attribute))
+        Self::all().filter(move |it| it.is(attribute))
     }
 
     pub(crate) const fn count(attribute: Attribute) -> usize {
@@ -196,11 +203,14 @@ impl Faults {
         self.limits[fault as usize].among(nodes)
     }
 
-    /// Reads a list such as `drop,crash,lose_disk=minority`, or `none`.
-    pub fn parse(text: &str) -> Result<Self, String> {
-        let mut faults = Self::NONE;
+    /// Reads a list such as `drop,crash,lose_disk=minority`, or `none`. A list that begins with `+` adds to `self`.
+    pub fn changed_by(self, text: &str) -> Result<Self, String> {
+        let adds = text.trim_start().starts_with('+');
+        let mut faults = if adds { self } else { Self::NONE };
         let mut is_given = [false; COUNT];
-        for part in text.split(',').map(str::trim).filter(|part| !["", "none"].contains(part)) {
+        let parts = text.split(',').map(str::trim);
+        let parts = parts.map(|it| it.strip_prefix('+').filter(|_| adds).unwrap_or(it));
+        for part in parts.filter(|part| !["", "none"].contains(part)) {
             let (name, limit) = part.split_once('=').unwrap_or((part, "all"));
             let name = name.trim().replace('-', "_");
             let Some(&(fault, _)) = NAMED.iter().find(|(_, known)| *known == name) else {

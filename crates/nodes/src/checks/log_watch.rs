@@ -12,6 +12,7 @@ use crate::checks::own::{
 };
 use crate::checks::situations::Situations;
 use crate::checks::snapshots;
+use crate::checks::unlogged::Unlogged;
 use crate::checks::weak::WeakRequests;
 use crate::progress::Recovered;
 use crate::world::setup::Part;
@@ -54,10 +55,12 @@ pub(super) struct LogWatch {
     compared: Option<u64>,
     /// Whether the voters have changed by a reconfiguration: at a leader, or at a node whose log has advanced.
     pub has_reconfigured: bool,
+    /// The writes that were in no log when they were acknowledged.
+    pub unlogged: Unlogged,
 }
 
 clone_in_place!(LogWatch: copied { kinds_with_epochs } cloned { logs, checker, awaits_commit, reported, checks_applied, applying,
-    electable, further_epochs, weak, of_weak, compared, has_reconfigured });
+    electable, further_epochs, weak, of_weak, compared, has_reconfigured, unlogged });
 
 impl LogWatch {
     pub fn new(
@@ -84,6 +87,7 @@ impl LogWatch {
             kinds_with_epochs: Vec::new(),
             compared: None,
             has_reconfigured: false,
+            unlogged: Unlogged::default(),
         };
         for node in Id::all(simulator.nodes) {
             watch.read_view(simulator, world, node, findings);
@@ -362,6 +366,7 @@ impl LogWatch {
             self.weak.note_sources(&self.logs);
         }
         self.end_step(simulator, findings);
+        self.unlogged.reword(findings);
         self.check_replicas(findings);
         if self.awaits_commit && self.logs.high_watermark() > Offset::ZERO {
             self.awaits_commit = false;
@@ -427,7 +432,7 @@ impl LogWatch {
     ) {
         // Reports name such a write if it is lost.
         if let (Request::Write(value), Answer::Done) = (request, answer) {
-            self.observe(self.acknowledgement(value, AckLevel::Leader), findings);
+            self.acknowledge(value, AckLevel::Leader, findings);
         }
         let committed = simulator.weak.reads_committed.then(|| {
             // The ledger gets the commits of this step only at its end.
@@ -451,10 +456,11 @@ impl LogWatch {
         }
     }
 
-    fn acknowledgement(&self, value: Value, ack: AckLevel) -> Event {
+    fn acknowledge(&mut self, value: Value, ack: AckLevel, findings: &mut Findings) {
         let write = WriteId(value.index() as u32);
-        let (offset, entry) = self.entry_of(value);
-        Event::WriteAnswered { write, ack, accepted: true, offset, entry }
+        let (offset, entry) =
+            self.entry_of(value).unwrap_or_else(|| self.unlogged.stand_in(value, &self.logs));
+        self.observe(Event::WriteAnswered { write, ack, accepted: true, offset, entry }, findings);
     }
 
     fn check_answer(
@@ -471,7 +477,7 @@ impl LogWatch {
         };
         match (request, answer) {
             (Request::Write(value), Answer::Done) => {
-                self.observe(self.acknowledgement(value, AckLevel::AllIsr), findings);
+                self.acknowledge(value, AckLevel::AllIsr, findings);
             }
             (_, Answer::Value(value)) => self.observe(read(*value), findings),
             (_, Answer::Log(values)) => {
@@ -483,16 +489,15 @@ impl LogWatch {
         }
     }
 
-    /// The entry of a value: the committed one, or else one in a log, or else one that would follow the history.
-    fn entry_of(&self, value: Value) -> (Offset, Entry) {
+    /// The entry of a value: the committed one, or else one in a log.
+    fn entry_of(&self, value: Value) -> Option<(Offset, Entry)> {
         let logs = &self.logs;
         let history = self.ledger().history();
         let nodes = logs.witness().into_iter().chain(logs.serving).chain(logs.nodes().iter());
-        let found = [history].into_iter().chain(nodes.map(|node| logs.log(node))).find_map(|log| {
+        [history].into_iter().chain(nodes.map(|node| logs.log(node))).find_map(|log| {
             let index = log.iter().position(|&entry| value_in(entry) == Some(value))?;
             Some((Offset(index as u32 + 1), log[index]))
-        });
-        found.unwrap_or((logs.high_watermark().next(), entry(logs.leader_epoch(), Some(value))))
+        })
     }
 
     /// Adds this ghost state to a fingerprint. The caller must have activated `renaming`.

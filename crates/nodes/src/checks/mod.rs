@@ -16,6 +16,7 @@ mod situations;
 mod snapshots;
 pub(crate) mod state_machine;
 mod unjudged;
+mod unlogged;
 mod weak;
 
 pub(crate) use applicable::{named, not_applicable, properties};
@@ -23,7 +24,8 @@ pub(crate) use hints::hint;
 pub(crate) use names::NodeNames;
 pub(crate) use own::FREE;
 pub(crate) use situations::{
-    OPEN_CHANGE, SITUATIONS, counter_of, situation_bits, situations, situations_of_proofs,
+    OPEN_CHANGE, ROUTINELY_SKIPPED, SITUATIONS, counter_of, situation_bits, situations,
+    situations_of_proofs,
 };
 
 use crate::api::call::Call;
@@ -34,12 +36,14 @@ use crate::{Answer, Id, Level, MessageName, Request, Step};
 use commits::Commits;
 use common::{COMMON, RECOVERY};
 use highwater_engine::model::Words;
+use highwater_engine::panel::Notices;
 use highwater_engine::recoveries::STORM;
 use highwater_invariants::distributed::acknowledged_on_no_node;
 use highwater_invariants::{
-    Event, Evidence, Findings, Ledger, PropertyId, Renaming, Selection, Stamped, Violation,
+    Event, Evidence, Findings, Ledger, Names, PropertyId, Renaming, Selection, Stamped, Violation,
     clone_in_place,
 };
+use highwater_sim::unstable::report_losses;
 use linearizability::Linearizability;
 use log_watch::LogWatch;
 use own::{COMMITTED_VALUES, LINEARIZABLE};
@@ -102,6 +106,16 @@ impl Checks {
 
     pub fn ledger(&self) -> Option<&Ledger> {
         self.log.as_deref().map(LogWatch::ledger)
+    }
+
+    /// Reports the accepted writes that every replica has lost.
+    pub fn report_losses(&self, names: &NodeNames<'_>, notices: &mut Notices) {
+        let Some(log) = &self.log else { return };
+        let in_words = |offset, entry| match log.unlogged.value_of(entry) {
+            Some(value) => value.to_string(),
+            None => format!("{} at offset {}", names.entry(entry), names.place(offset)),
+        };
+        report_losses(log.ledger(), &in_words, notices);
     }
 
     #[inline]

@@ -1,6 +1,6 @@
 //! Connects the checks of [`Nodes`] to the engines.
 
-use super::left_open;
+use super::scope;
 use crate::checks::ghost::{Ghost, OwnGhost};
 use crate::checks::{self, Checks, NodeNames};
 use crate::generate::fuzz::StepBytes;
@@ -21,9 +21,9 @@ use highwater_engine::run::{NO_PANIC, caught};
 use highwater_engine::search::Sequences;
 use highwater_engine::search::shrink::Target;
 use highwater_engine::symmetry;
+use highwater_engine::unstable::{Hooks, TestScope};
 use highwater_engine::vocabulary::Claim;
 use highwater_invariants::{Evidence, Findings, PropertyId, Renaming, Selection};
-use highwater_sim::losses;
 
 impl<N: Node> Nodes<N> {
     #[inline]
@@ -77,6 +77,12 @@ impl<N: Node> Nodes<N> {
     }
 }
 
+impl<N: Node> Hooks for Nodes<N> {
+    fn test_scope(&self, is_search: bool) -> TestScope {
+        scope::of(self, is_search)
+    }
+}
+
 impl<N: Node> Checked for Nodes<N> {
     type Ghost = Ghost<N>;
 
@@ -89,15 +95,11 @@ impl<N: Node> Checked for Nodes<N> {
     }
 
     fn left_open(&self, is_search: bool) -> Vec<(String, String)> {
-        let start = || Some(caught(|| self.start(0)).ok()??.world);
-        let mut open = left_open::left_open(self.simulator(), is_search, &start);
-        if is_search {
-            open.extend(left_open::never_varied(self));
-            open.extend(left_open::unclaimed_disk_faults(self));
-        } else {
-            open.extend(left_open::varied_by_search(self));
-        }
-        open
+        scope::by_topic(self, is_search)
+    }
+
+    fn unstable_hooks(&self) -> Option<&dyn Hooks> {
+        Some(self)
     }
 
     fn usual(&self) -> Selection {
@@ -360,9 +362,7 @@ impl<N: Node> Checked for Nodes<N> {
     }
 
     fn take_notice(&self, _cluster: &Cluster<N>, ghost: &Ghost<N>, notices: &mut Notices) {
-        if let Some(ledger) = ghost.checks.ledger() {
-            losses::report(ledger, &NodeNames(&self.setup), notices);
-        }
+        ghost.checks.report_losses(&NodeNames(&self.setup), notices);
         ghost.checks.unjudged.report(&self.setup, notices);
     }
 

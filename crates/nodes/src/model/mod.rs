@@ -1,12 +1,12 @@
 //! [`Nodes`] as a model: its steps, parameters and pictures.
 
 mod checked;
-mod left_open;
 mod liveness;
 mod picture;
 mod recovery;
+mod scope;
 
-use crate::api::faults::{self, Faults};
+use crate::api::faults;
 use crate::progress::plan::{Revision, STRESS, Stress};
 use crate::shrink::simplify;
 use crate::step::{self, KINDS};
@@ -74,8 +74,8 @@ impl<N: Node> Model for Nodes<N> {
             faults::HELP,
             |it: &Self| it.setup.faults.to_string().into(),
             |model, value| {
-                model.setup.faults =
-                    Faults::parse(value.as_str().ok_or("give a list, as in drop,crash=1")?)?;
+                let list = value.as_str().ok_or("give a list, as in drop,crash=1")?;
+                model.setup.faults = model.setup.faults.changed_by(list)?;
                 model.check_faults()
             },
         );

@@ -13,6 +13,8 @@ pub struct Hosted {
     pub roles: [(&'static [Action], bool); 2],
     /// Whether equal states have equal hashes.
     pub reports_state: bool,
+    /// Whether they would in an exploration.
+    pub can_report_state: bool,
     /// Number of seeds that a search draws from.
     pub seeds: u32,
     /// Values of parameters, by their names in files. Each run of a search has one entry, if there are any.

@@ -11,7 +11,7 @@ function geometryOf({ steps, actors, cycle }, folds, room) {
   const range = folds.some(({ isRepeat }) => isRepeat) ? `${steps.length}–`.length * 7 : 0;
   const number = 34 + digits(steps.length - 1) + range;
   const tick = hasTicks ? (isNarrow ? 24 : 34) + digits(steps.at(-1).plot?.ticks ?? steps.at(-1).tick) : actors.length > 0 || cycle ? 10 : 0;
-  const wide = actors.length > 4 ? 156 : Math.min(200, Math.max(150, room * 0.26));
+  const wide = actors.length > 4 ? 156 : Math.min(240, Math.max(150, room * 0.27));
   const besideLanes = isNarrow ? 100 : wide + number - 34;
   const words = actors.length > 0 ? besideLanes : Math.round(room * 0.42);
   const least = leastOverall(steps) * (isNarrow ? 0.75 : 1);

@@ -1,9 +1,7 @@
 // The information around the steps: the violation, its story, and how to run it again.
 
-const STORY_LINES = 10;
-const LEAST_STORY_LINES = 4;
-/** Maximum numbers of characters of a step and of each effect in the story, and of a headline in large type. */
-const [LONGEST_WORDS, LONGEST_EFFECT, LONGEST_HEADLINE] = [80, 70, 150];
+/** Maximum number of characters of a headline in large type. */
+const LONGEST_HEADLINE = 150;
 
 function drawHead(picture, go) {
   const [main] = picture.violations;
@@ -30,22 +28,20 @@ function drawHead(picture, go) {
   fill('statement', main?.statement && [html('b', {}, 'What must hold: '), sentence(main.statement)]);
   drawNotes(picture, go);
   drawEnding(picture);
-  const { model, title } = picture;
+  const { model, title, captions } = picture;
   const refused = picture.steps.filter((step) => step.refused).length;
   showTerms('facts', [
     ['model', title.startsWith(model) ? title : `${model} ${title}`],
-    ...(captionOf(picture, VOCABULARY.settings) ? [['settings', withBreaks(captionOf(picture, VOCABULARY.settings))]] : picture.configuration),
+    ...(captions?.settings ? [['settings', withBreaks(captions.settings)]] : picture.configuration),
     ...RESERVATIONS.map(([term, list]) => picture[list].length > 0 && [term, picture[list].join(', ')]),
     main && picture.cycle && ['for ever', cycleInWords(picture.cycle)],
     !main && refused > 0 && ['refused', plural(refused, 'step')],
     picture.halted && ['run', `ended early: ${picture.halted}`],
-    captionOf(picture, VOCABULARY.advice) && ['if intended', captionOf(picture, VOCABULARY.advice)],
+    captions?.advice && ['if intended', captions.advice],
   ]);
 }
 
-const captionOf = ({ kinds }, name) => kinds.find((kind) => kind.name === name)?.words;
-
-const withoutAdvice = (picture, { evidence }) => evidence.replace(`\n${captionOf(picture, VOCABULARY.advice)}`, '');
+const withoutAdvice = ({ captions }, { evidence }) => evidence.replace(`\n${captions?.advice}`, '');
 
 /** Lets a list break after its commas, and not inside its words. */
 const withBreaks = (text) =>
@@ -161,43 +157,29 @@ function drawNotes(picture, go) {
 }
 
 function drawStory(picture, go) {
-  const violation = picture.violations[0];
-  byId('story').parentElement.hidden = !violation;
-  if (!violation) return;
-  const { lines, isWhole } = storyOf(picture, violation, STORY_LINES);
-  fill(
-    'story',
-    lines.map(({ index, step, effects, left, isLast }) => {
-      const news = ['', 'done'].includes(step.answer) ? [] : [step.answer];
-      const longest = isHarm(picture, index) ? 3 * LONGEST_EFFECT : LONGEST_EFFECT;
-      const all = [...news, ...effects].map((effect) => clipped(effect, longest)).join('; ');
-      return html(
-        'li',
-        { class: isLast ? 'last' : null },
-        button(
-          { 'data-step': index, onclick: () => go(index) },
-          span('number', isLast ? `✗ ${index}` : String(index)),
-          span(
-            isHarm(picture, index) ? 'told harmful' : 'told',
-            html('b', { title: step.words }, clipped(step.words, LONGEST_WORDS)),
-            isLast && html('strong', {}, ' — here it breaks'),
-            !isLast && isHarm(picture, index) && html('strong', {}, ` — ${harmInWords(picture, index)}`),
-            all !== '' && withNames(picture, `: ${all}`),
-            left > 0 && '; …',
-          ),
+  const { story } = picture;
+  byId('story').parentElement.hidden = !story;
+  if (!story) return;
+  const item = ({ step, event, effects, is_harm: isHarm }, place) => {
+    const isLast = place === story.lines.length - 1;
+    return html(
+      'li',
+      { class: isLast ? 'last' : null },
+      button(
+        { 'data-step': step, onclick: () => go(step) },
+        span('number', isLast ? `✗ ${step}` : String(step)),
+        span(
+          isHarm ? 'told harmful' : 'told',
+          html('b', { title: picture.steps[step].words }, withNames(picture, event)),
+          isLast && html('strong', {}, ' — here it breaks'),
+          !isLast && isHarm && html('strong', {}, ` — ${harmInWords(picture, step)}`),
+          effects.length > 0 && withNames(picture, `: ${effects.join('; ')}`),
         ),
-      );
-    }),
-  );
-  // The least important lines give way, so that the diagram stays in sight.
-  const items = [...byId('story').children];
-  const spare = [...lines.keys()].filter((place) => lines[place].score < Infinity);
-  spare.sort((one, other) => lines[one].score - lines[other].score || one - other);
-  const most = parseFloat(getComputedStyle(document.querySelector('.what')).maxHeight);
-  const isTall = () => byId('story').offsetHeight + byId('stall-summary').offsetHeight + byId('story-title').offsetHeight + 2 > most;
-  while (spare.length > LEAST_STORY_LINES && isTall()) items[spare.shift()].remove();
-  const isCut = !isWhole || items.some(({ isConnected }) => !isConnected);
-  fill('story-title', 'How it happened', isCut && html('small', {}, ' the steps that matter most'));
+      ),
+    );
+  };
+  fill('story', story.lines.map(item));
+  fill('story-title', 'How it happened', !story.is_whole && html('small', {}, ' the steps that matter most'));
 }
 
 /** The rules that would have prevented the violation, the latest step to enable them, and their effect there. */
@@ -231,9 +213,6 @@ function drawRemedies({ remedies, violations }, go) {
 }
 
 const REMEDIES = 2;
-
-/** Whether a rule prevents the violation only if enabled before this step. */
-const isHarm = ({ remedies }, index) => index > 0 && remedies.some(({ step }) => step === index);
 
 function harmInWords({ remedies }, index) {
   if (remedies.length === 1) return 'this step does the harm';

@@ -113,11 +113,13 @@ function drawOffers() {
 
 function groupOf(kind, offers) {
   const rest = offers.slice(OFFERS_SHOWN);
-  const group = html('ul', { 'aria-label': kind.replaceAll('_', ' ') }, offers.slice(0, OFFERS_SHOWN).map(drawOffer));
+  const name = kind.replaceAll('_', ' ');
+  const list = html('ul', { 'aria-label': name }, offers.slice(0, OFFERS_SHOWN).map(drawOffer));
+  const group = html('div', { class: 'offers-of-kind' }, html('h3', {}, name), list);
   if (rest.length === 0) return group;
   const more = button({ class: 'link', onclick: () => item.replaceWith(...rest.map(drawOffer)) }, `${rest.length} more`);
   const item = html('li', {}, more);
-  group.append(item);
+  list.append(item);
   return group;
 }
 

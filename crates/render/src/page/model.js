@@ -1,4 +1,4 @@
-// Interprets a picture: the differences between steps, and the story of a violation.
+// Interprets a picture: the differences between steps.
 
 /** Whether a snapshot has replaced the entry. */
 const isCompacted = (entry) => entry.text === VOCABULARY.compacted;
@@ -26,7 +26,7 @@ const isCutOff = (step, actor) =>
 
 /**
  * The changes of a step, as text. Each has the actors that its text begins with (`who`), all actors and offsets that it
- * affects, and its weight in a story. `labels` are shorter texts, the longest first, and `lines` are its parts.
+ * affects, and its weight among the labels of a lane. `labels` are shorter texts, the longest first, and `lines` are its parts.
  */
 function changesIn(picture, index) {
   const [before, after] = [picture.steps[index - 1], picture.steps[index]];
@@ -232,6 +232,8 @@ function runsOf(picture, before, after) {
 
 function memberChanges(picture, before, after, say) {
   const [old, now] = [before, after].map((step) => thoseWho(step, 'member'));
+  // The ISR of nodes is that of their leader. Without a leader it is unknown, not empty.
+  if (picture.captions && (old.length === 0 || now.length === 0)) return;
   const members = now.map((actor) => shown(picture.actors[actor])).join(', ');
   for (const [who, other, verb] of [
     [now, old, 'join'],
@@ -244,9 +246,7 @@ function memberChanges(picture, before, after, say) {
 }
 
 /** An offset as the model counts it. */
-function shownOffset({ kinds }, offset) {
-  return offset - Number(kinds.some(({ name }) => name === VOCABULARY.countsFromZero));
-}
+const shownOffset = ({ captions }, offset) => offset - Number(captions?.counts_from_zero ?? false);
 
 function commitChange({ legend: { committed: name } }, { committed: old }, { committed: now }, say) {
   if (old === null || now === null || old === now) return;
@@ -262,28 +262,6 @@ const arrivalIn = (picture, event) =>
   event.message === null
     ? undefined
     : picture.messages[event.message].arrivals.find((arrival) => arrival.event === event.sequence);
-
-/** Messages that were lost or rejected in a step, as changes. */
-function failuresIn(picture, step) {
-  const alike = new Map();
-  for (const event of step.events) {
-    const fate = arrivalIn(picture, event)?.fate;
-    if (fate !== 'dropped' && fate !== 'rejected') continue;
-    const { from, to, words } = picture.messages[event.message];
-    const key = JSON.stringify([fate, words, from]);
-    if (!alike.has(key)) alike.set(key, { fate, words, from, receivers: new Set() });
-    alike.get(key).receivers.add(to);
-  }
-  return [...alike.values()].map(({ fate, words, from, receivers }) => {
-    const offset = offsetIn(words);
-    const to = inNames(picture, [...receivers]);
-    const text =
-      fate === 'dropped'
-        ? `${inShort(words)} is lost on its way to ${to}`
-        : `${to} ${receivers.size > 1 ? 'reject' : 'rejects'} ${inShort(words)}`;
-    return { weight: 2, who: [], text, actors: [from, ...receivers], from: offset, to: offset };
-  });
-}
 
 /** The offset in a message's text, or 0. */
 const offsetIn = (words) => Number(/\boffset (\d+)/.exec(words)?.[1] ?? 0);
@@ -308,98 +286,9 @@ const CLOSING = { '(': ')', '[': ']', '{': ' }' };
 /** A text without its brackets and what follows them: `Vote` for `Vote { term: 2 }`. */
 const withoutFields = (words) => words.replace(/\s*[([{].*$/s, '') || words;
 
-const NEWS_WEIGHTS = { harm: 20, data_lost: 6, node_noted: 5, message_late: 4 };
-
-/** The events of an atomic step that are neither messages nor faults, such as answers to clients, as changes. */
-const newsIn = (picture, step) =>
-  (isAtomic(step) ? step.events : [])
-    .filter(({ kind, message }) => kind.tone && kind.turns.length === 0 && message === null)
-    .map((event) => {
-      const weight = NEWS_WEIGHTS[event.kind.name] ?? (event.kind.tone === 'good' ? 5 : 1);
-      return { weight, who: [], text: wordsOf(picture, event), actors: [event.actor], from: 0, to: 0 };
-    });
-
-/** Operations that only keep a system going. In a story, requests and faults matter more. */
-const ROUTINE = ['deliver', 'timeout', 'tick'];
-
-/** Whether the operation's text and answer already imply the change. */
-function isImplied(picture, step, change) {
-  const [actor, ...others] = change.who;
-  if (change.isWait) return true;
-  if (actor === undefined || others.length > 0) return false;
-  if (change.isAppend) {
-    const entry = picture.logs.at(step.actors[actor].log, change.from);
-    return change.from === change.to && has(step.actors[actor], 'leads') && step.words.includes(entry.text);
-  }
-  return change.isFault && Object.values(step.operation ?? {}).includes(picture.actors[actor]);
-}
-
 /** Whether only time passed in the step. */
 const isQuiet = (picture, index) =>
   index > 0 && picture.steps[index].events.length === 0 && changesIn(picture, index).length === 0;
-
-const EFFECTS = 3;
-
-/** The steps that led to a violation, with their effects; at most `limit` steps. */
-function storyOf(picture, violation, limit) {
-  const relevance = ({ weight, actors, from, to }) =>
-    weight +
-    (actors.some((actor) => violation.actors.includes(actor)) ? 2 : 0) +
-    (violation.offset !== null && from > 0 && from <= violation.offset && violation.offset <= to ? 4 : 0);
-  const lines = [];
-  for (let index = 1; index <= violation.step; index += 1) {
-    const step = picture.steps[index];
-    const all = [...changesIn(picture, index), ...failuresIn(picture, step), ...newsIn(picture, step)];
-    const changes = all
-      .filter((change) => !isImplied(picture, step, change))
-      .map((change, order) => ({ text: change.text, score: relevance(change), order }))
-      .sort((one, other) => other.score - one.score || one.order - other.order);
-    const isNews = !['', 'done'].includes(step.answer) && !step.refused;
-    const isLast = index === violation.step;
-    // A step in which only time passes is no operation.
-    const isMove = !step.refused && step.operation !== null && !('tick' in step.change) && step.operation.op !== 'tick';
-    const bonus = isMove && isAtomic(step) && !ROUTINE.includes(step.operation.op) ? 4 : 0;
-    if (changes.length === 0 && !isNews && !isMove && !isLast && !isHarm(picture, index)) continue;
-    lines.push({
-      index,
-      step,
-      isLast,
-      effects: changes
-        .slice(0, EFFECTS)
-        .sort((one, other) => one.order - other.order)
-        .map(({ text }) => text),
-      left: Math.max(0, changes.length - EFFECTS),
-      score: isLast || isHarm(picture, index) ? Infinity : bonus + Math.max(0, ...all.map(relevance)),
-    });
-  }
-  creditSenders(picture, lines);
-  const best = [...lines].sort((one, other) => other.score - one.score || other.index - one.index);
-  const kept = new Set(best.slice(0, limit));
-  return { lines: lines.filter((line) => kept.has(line)), isWhole: lines.length <= limit };
-}
-
-/**
- * A message explains little without the step that has sent it. So that step names it, and counts nearly as much as the
- * one in which it arrives.
- */
-function creditSenders(picture, lines) {
-  const senders = new Map();
-  const messagesOf = ({ step }, name) =>
-    isAtomic(step) ? step.events.filter(({ kind }) => kind.name === name).map(({ message }) => message) : [];
-  for (const line of lines) for (const message of messagesOf(line, SENT)) senders.set(message, line);
-  for (const line of [...lines].reverse()) {
-    for (const message of messagesOf(line, DELIVERED)) {
-      const sender = senders.get(message);
-      if (!sender || sender === line) continue;
-      sender.score = Math.max(sender.score, Math.min(line.score, SENDER_SCORE) - 1);
-      const words = `sends ${picture.messages[message].words}`;
-      const isTold = sender.effects.some((effect) => words.includes(effect.replace(/^[^:]*: /, '')));
-      if (!isTold) sender.effects.push(words);
-    }
-  }
-}
-
-const SENDER_SCORE = 9;
 
 /** The position of a step, as shown everywhere on the page. */
 function stepName(picture, index) {

@@ -9,6 +9,7 @@ const PLOT = { left: 72, right: 12, title: 22, band: 16, chart: 72, axis: 24, ti
 const LINEAR_MAX = 50;
 
 const ROLES = { leader: '★ leads', inside: 'in the ISR', outside: 'outside the ISR' };
+const SHORT_ROLES = { leader: '★', inside: 'in', outside: 'out' };
 const REQUEST_FATES = {
   served: 'served',
   refused: 'refused',
@@ -96,12 +97,13 @@ function linkRows({ plot, actors }) {
 function band(frame, name, stretch, y) {
   const { kind, words, from, to } = stretch;
   const extent = extentOf(frame, stretch);
+  const label = [words, SHORT_ROLES[kind]].find((it) => it && measure(it, FONT) + 8 < extent.width);
   return svg(
     'g',
     { class: `band ${kind}` },
     svg('title', {}, `${name} ${words}, ticks ${from} to ${to}`),
     svg('rect', { ...extent, y, height: PLOT.band - 2, rx: 2 }),
-    measure(words, FONT) + 8 < extent.width && svg('text', { x: extent.x + 5, y: y + 11 }, words),
+    label && svg('text', { x: extent.x + 5, y: y + 11 }, label),
   );
 }
 
@@ -198,7 +200,11 @@ const violationLine = ({ plot, right }, y) =>
 
 function plotLegend({ plot, actors }) {
   const line = (kind) => path(kind, 'M16,8 H38');
-  const items = plot.lanes.map((lane, actor) => [hasLag(lane), actors[actor], line(`lag node-${actor}`)]);
+  const box = (kind) => svg('g', { class: `band ${kind}` }, svg('rect', { x: 16, y: 2, width: 22, height: 12, rx: 2 }));
+  const isEver = (series, matches) => plot.lanes.some((lane) => lane[series].some(([, value]) => matches(value)));
+  const items = Object.entries(ROLES).map(([role, words]) => [isEver('roles', (it) => it === role), words, box(role)]);
+  items.push([isEver('faults', (it) => it !== null) || plot.links !== undefined, 'a fault', box('fault')]);
+  items.push(...plot.lanes.map((lane, actor) => [hasLag(lane), `lag of ${actors[actor]}`, line(`lag node-${actor}`)]));
   for (const isRead of [false, true]) {
     for (const [fate, words] of Object.entries(REQUEST_FATES)) {
       const request = plot.requests.find((it) => it.is_read === isRead && it.fate === fate);

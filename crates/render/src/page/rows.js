@@ -1,6 +1,6 @@
 // The rows of the diagram: the visible steps and events, and their heights.
 
-const ROW = { first: 17, event: 22, below: 7, sends: 15, last: 11, fold: 30, mark: 22, least: 46, line: 15 };
+const ROW = { first: 14, event: 19, below: 7, sends: 12, last: 10, fold: 30, mark: 20, least: 40, line: 15 };
 const LONGEST_STEP = 26;
 const ENDS_OF_LONG_STEP = 9;
 const LEAST_QUIET = 3;

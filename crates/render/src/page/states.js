@@ -39,7 +39,7 @@ function developed(picture) {
     const told = (step.events ?? []).map((event) => events.read(event, clock));
     events.clock = null;
     const violations = picture.violations.filter((violation) => violation.step === index);
-    return { ...step, phase, operation, answer, refused, ...withStall(told), violations, ...state };
+    return { ...step, phase, operation, answer, refused, ...withStall(told, picture.stall), violations, ...state };
   });
   picture.eventCount = events.count;
   picture.cycle = cycleOf(picture);
@@ -51,16 +51,16 @@ function developed(picture) {
 
 const isStallEffect = ({ kind }) => [VOCABULARY.stallEffect, VOCABULARY.stallRepeated].includes(kind.name);
 
-/** Takes the data of a stall out of a step's events. The looks of the actors go to the event that has changed them. */
-function withStall(told) {
+/** Replaces the events that only mark the data of a stall. The looks of the actors go to the event that has changed them. */
+function withStall(told, stall) {
   const step = { events: [] };
+  const looks = stall?.looks.values();
   for (const event of told) {
-    const [value] = event.values;
-    if (event.kind.name === VOCABULARY.stallSummary) step.summary = value;
-    else if (event.kind.name === VOCABULARY.stallPlot) step.plot = JSON.parse(value);
+    if (event.kind.name === VOCABULARY.stallSummary) step.summary = stall?.summary;
+    else if (event.kind.name === VOCABULARY.stallPlot) step.plot = stall?.plot;
     else if (event.kind.name === VOCABULARY.stallLooks) {
       const cause = step.events.findLast((earlier) => !isStallEffect(earlier));
-      cause.looks = JSON.parse(value);
+      cause.looks = looks?.next().value;
     } else {
       if (event.kind.name === VOCABULARY.stallRepeated) step.events.at(-1).isRepeated = true;
       step.events.push(event);

@@ -3,7 +3,7 @@
 use super::{Explore, progress};
 use crate::lab::deadline::print_deadline;
 use crate::lab::options::{require_no_second_phase, require_writable, thread_pool};
-use crate::lab::output::{print, print_json, warn_of_overflow};
+use crate::lab::output::{print_json, warn_of_overflow};
 use crate::lab::{Exit, Failed, interrupt, memory};
 use crate::report::{Finding, ProofReport};
 use highwater_base::stop;
@@ -60,7 +60,7 @@ impl Explore {
         findings: &[Finding<M>],
         seconds: f64,
     ) -> Result<(), Failed> {
-        let saved = self.save(findings, &|pages| report.html(pages));
+        let saved = self.save(findings, &|pages| report.html(pages, seconds));
         let files = saved.as_deref().unwrap_or_default();
         if self.json {
             let mut json = report.json(findings.first());
@@ -71,8 +71,7 @@ impl Explore {
             let told =
                 |it: &Finding<M>| Picture::of(&it.file).coloured_text_of_the_expected(TEXT_WIDTH);
             let run = findings.first().map_or(String::new(), |it| told(it) + "\n");
-            let time = format!("{} in {seconds:.1} s", report.effort());
-            print(&format!("{run}{}{}", report.text(), self.ending(findings, files, &time)))?;
+            self.print(&run, &report.summary(seconds), findings, files)?;
         }
         saved.map(drop)
     }

@@ -9,9 +9,6 @@ use crate::report::{Ending, Stage};
 use highwater_engine::model::{Checked, Parameter, Scope};
 use highwater_registry::Registration;
 
-/// The name of the stage that names the configuration.
-pub(super) const STAGE: &str = "configuration";
-
 /// The models of a nightly run, with the user's options.
 pub(super) struct Configuration<M> {
     /// The strict variant.
@@ -62,7 +59,7 @@ impl<M: Checked> Configuration<M> {
         } else if model.title() == strict.title() && model.title() != usual.title() {
             did.push_str(&format!("; unlike `search`, which checks {}", usual.title()));
         }
-        Stage { name: STAGE.into(), ending: Ending::Ran, did, seconds: 0.0 }
+        Stage { name: Stage::CONFIGURATION.into(), ending: Ending::Ran, did, seconds: 0.0 }
     }
 }
 

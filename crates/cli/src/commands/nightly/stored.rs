@@ -3,7 +3,7 @@
 use crate::lab::rules::RuleOptions;
 use crate::lab::{Failed, Lab};
 use crate::nightly::Replayed;
-use crate::regression::{Regression, scenarios_below};
+use crate::regression::{Pending, Regression, scenarios_below};
 use highwater_engine::model::Model;
 use highwater_engine::run::Scenario;
 use highwater_engine::scenario::{Expectation, ScenarioError, text_in};
@@ -39,15 +39,15 @@ pub(super) fn replay(lab: &Lab, file: &Path) -> Result<Replayed, ScenarioError> 
     Ok(Replayed { is_as_expected: picture.is_as_expected(), text })
 }
 
-/// Tests a finding. One of `model` gets its rules, any other those of its strict variant.
-pub(super) fn regression_test(
-    lab: &Lab,
+/// Replays a finding as a test. One of `model` gets its rules, any other those of its strict variant.
+pub(super) fn regression_test<'l>(
+    lab: &'l Lab,
     file: &Path,
     model: &AnyModel,
-) -> Result<Regression, Failed> {
+) -> Result<(Regression, Option<Pending<'l>>), Failed> {
     let author = lab.author(file, text_in(file)?.as_bytes())?;
     let model = if author.name() == model.name() { model } else { &author.strict };
-    Regression::of(lab, file, &RuleOptions::of(model), None)
+    Regression::replay(lab, file, &RuleOptions::of(model), None)
 }
 
 /// The scenarios of `model` in these folders and in the program. Other stages report the files that cannot be read.

@@ -1,13 +1,15 @@
 //! The files that describe a nightly run: its summaries, and a page for each finding.
 
 use crate::lab::Failed;
+use crate::lab::output::width;
 use crate::lab::pages::{Pages, require_place};
 use crate::nightly::Journal;
-use crate::report::{NightlyResult, NightlyVerdict};
+use crate::report::{NightlyFinding, NightlyResult, NightlyVerdict};
 use highwater_base::files::replace;
 use highwater_base::parallel::lock;
 use highwater_engine::model::Checked;
 use highwater_render::Picture;
+use highwater_render::unstable::story_after;
 use serde_json::json;
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -59,6 +61,15 @@ impl<'o> Summaries<'o> {
         }
         Ok(())
     }
+}
+
+/// The story of the gravest finding, if that is a shrunk run; may be empty.
+pub(super) fn story<M: Checked>(result: &NightlyResult, journal: &Journal<'_, M>) -> String {
+    let story = |finding: &NightlyFinding| {
+        let example = journal.example_in(finding.file.as_ref()?)?;
+        Some(story_after(&finding.explanation, &example.picture, width()))
+    };
+    result.findings.first().and_then(story).unwrap_or_default()
 }
 
 /// Writes a page for each shrunk finding, and links it. Returns the errors of those that cannot be written.

@@ -1,7 +1,6 @@
-//! The result of a nightly run for the terminal: the verdict, a finding for each cause, the stages, and the next step.
+//! The result of a nightly run for the terminal: its summary, or else a finding for each cause. Then follow the stages, and the next step.
 
-use super::configuration;
-use crate::report::{Ending, NightlyFinding, NightlyResult, NightlyVerdict, Symptoms};
+use crate::report::{Ending, NightlyFinding, NightlyResult, NightlyVerdict, Stage, Symptoms};
 use highwater_base::text::{counted, cut, printable};
 use std::path::Path;
 
@@ -15,20 +14,51 @@ const LETTERS_MAX: usize = 200;
 pub(super) struct Text<'r> {
     pub(super) result: &'r NightlyResult,
     pub(super) limits_sequences: bool,
+    pub(super) shows_coverage: bool,
+    pub(super) out: &'r Path,
+    /// The story of the gravest finding; may be empty.
+    pub(super) story: String,
 }
 
 impl Text<'_> {
-    /// The verdict, the findings and the stages.
     pub(super) fn report(&self) -> String {
-        let mut text = line(&self.result.headline());
-        let (configuration, stages): (Vec<_>, Vec<_>) =
-            self.result.stages.iter().partition(|stage| stage.name == configuration::STAGE);
-        for stage in configuration {
-            text.push_str(&format!("{}: {}\n", stage.name, printable(&stage.did)));
+        let Self { result, story, .. } = self;
+        let tables =
+            if self.shows_coverage { result.whole_coverage().tables("") } else { String::new() };
+        if !result.findings.is_empty() {
+            let mut text = line(&result.headline());
+            for stage in result.stages.iter().filter(|it| it.name == Stage::CONFIGURATION) {
+                text.push_str(&format!("{}: {}\n", stage.name, printable(&stage.did)));
+            }
+            let open = result.not_covered();
+            let open = (!open.is_empty())
+                .then(|| format!("\nNOT TESTED by the searches: {}\n", open.join(", ")));
+            let (findings, stages, open) =
+                (self.findings(), self.stages(), open.unwrap_or_default());
+            return format!("{text}\n{findings}{stages}{open}{tables}{story}\n{}", self.ending());
         }
-        text.push('\n');
-        text.push_str(&self.findings());
-        let width = stages.iter().map(|stage| stage.name.len()).max().unwrap_or(0);
+        let mut summary = result.summary();
+        let is_clean = result.verdict == NightlyVerdict::Clean;
+        if is_clean {
+            summary.then(&format!("See {}.", self.path("index.html")));
+        }
+        let text = if self.shows_coverage { summary.whole_text() } else { summary.text() };
+        if is_clean && !self.shows_coverage {
+            return text;
+        }
+        let ending = if is_clean { String::new() } else { format!("\n{}", self.ending()) };
+        format!("{text}\n{}{tables}{ending}", self.stages())
+    }
+
+    fn path(&self, name: &str) -> String {
+        printable(&self.out.join(name).display().to_string())
+    }
+
+    /// A line for each stage.
+    fn stages(&self) -> String {
+        let mut text = String::new();
+        let stages = self.result.stages.iter().filter(|it| it.name != Stage::CONFIGURATION);
+        let width = stages.clone().map(|stage| stage.name.len()).max().unwrap_or(0);
         for stage in stages {
             let ending = match stage.ending {
                 Ending::Ran => "",
@@ -38,14 +68,6 @@ impl Text<'_> {
             };
             text.push_str(&line(&format!("  {:width$}  {ending}{}", stage.name, stage.did)));
         }
-        text.push('\n');
-        let open = self.result.not_covered();
-        if !open.is_empty() {
-            text.push_str(&format!("NOT TESTED by the searches: {}\n", open.join(", ")));
-        }
-        text.extend(
-            self.result.confidence.as_ref().map(|confidence| self.result.in_words(confidence)),
-        );
         text
     }
 
@@ -95,9 +117,9 @@ impl Text<'_> {
         text
     }
 
-    /// The files in `out`, and what to do next.
-    pub(super) fn ending(&self, out: &Path) -> String {
-        let path = |name| printable(&out.join(name).display().to_string());
+    /// The files of a run that is not clean, and what to do next.
+    fn ending(&self) -> String {
+        let path = |name| self.path(name);
         let mut text =
             format!("the whole result: {}, {}", path("summary.md"), path("summary.json"));
         let has_pages = self.result.findings.iter().any(|finding| finding.page.is_some());
@@ -120,8 +142,7 @@ impl Text<'_> {
                 "raise --sequences and --for, so that the searches test every invariant"
             }
             NightlyVerdict::Incomplete => "raise --for, so that the searches test every invariant",
-            NightlyVerdict::Interrupted => "run again, to the end",
-            NightlyVerdict::Clean => "repeat it every night; each seed searches other sequences",
+            NightlyVerdict::Interrupted | NightlyVerdict::Clean => "run again, to the end",
         };
         format!("{text}\nnext: {next}\n")
     }

@@ -47,7 +47,7 @@ impl Merge {
         if self.json {
             print_json(&json!(whole))?;
         } else {
-            print(&(whole.text() + &whole.appendix(self.show_coverage)))?;
+            print(&whole.text_showing(self.show_coverage))?;
         }
         let missing = whole.missing();
         if let Some(missing) = &missing {

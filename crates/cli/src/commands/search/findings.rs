@@ -13,6 +13,7 @@ use crate::report::{
 use highwater_base::{parallel, sort, stop};
 use highwater_engine::model::Checked;
 use highwater_engine::search::{Campaign, Ended, Groups, Results, Shrunk, Stop, shrink_all};
+use highwater_render::unstable::story_after;
 use indicatif::ProgressBar;
 use serde_json::json;
 use std::collections::BTreeMap;
@@ -31,7 +32,7 @@ pub(super) struct Findings<'r, M: Checked> {
     examples: Vec<(String, Example<M>)>,
     /// The files of the printed examples, by their usual names.
     printed: BTreeMap<String, PathBuf>,
-    /// What to do about the first finding.
+    /// The story of the first finding, and what to do about it.
     next: String,
 }
 
@@ -222,8 +223,10 @@ impl<'r, M: Checked> Findings<'r, M> {
             let saved = stop::within(search.shrink_for, || example.save(&search.out));
             let file = saved.as_ref().map_or_else(|_| search.out.join(&name), PathBuf::clone);
             if self.printed.is_empty() {
-                self.next = next_steps(&example.file, picture, &file, &search.out);
-                print(&picture.coloured_text_of_a_finding(width()))?;
+                let report = picture.coloured_text_of_a_finding(width());
+                self.next = story_after(&report, picture, width())
+                    + &next_steps(&example.file, picture, &file, &search.out);
+                print(&report)?;
             } else {
                 print(&format!("\n{}", picture.text_without_the_run()))?;
             }
@@ -264,7 +267,7 @@ impl<'r, M: Checked> Findings<'r, M> {
             self.add_hidden(result.ranges[0]);
             self.print_new_causes()?;
         }
-        print(&(self.summary(result) + &result.appendix(search.show_coverage) + cut_short))?;
+        print(&(self.summary(result) + cut_short))?;
         Ok(std::mem::take(&mut self.next))
     }
 
@@ -296,6 +299,7 @@ impl<'r, M: Checked> Findings<'r, M> {
             [example].into_iter().chain(members.filter(|it| it.file != example.file)).collect()
         });
         let others = result.findings.iter().filter(|it| !self.is_explained(&it.signature));
-        result.text_by_cause(&causes.chain(others.map(|it| vec![it])).collect::<Vec<_>>())
+        let causes: Vec<_> = causes.chain(others.map(|it| vec![it])).collect();
+        result.text_by_cause(&causes, self.run.search.show_coverage)
     }
 }

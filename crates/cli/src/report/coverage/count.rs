@@ -1,10 +1,12 @@
 //! Turns the tally of a search into its coverage.
 
 use super::{Coverage, InvariantCounts, Named, OperationCounts};
+use crate::report::summary::scope_of;
 use highwater_base::account::UNCHECKED;
 use highwater_engine::model::{Checked, Kind};
 use highwater_engine::run::NO_PANIC;
 use highwater_engine::search::{Answered, Tally};
+use highwater_engine::unstable::TestScope;
 use highwater_types::{PropertyId, Selection};
 use serde_json::{Map, Value, json};
 use std::collections::BTreeMap;
@@ -15,17 +17,29 @@ pub fn coverage_json<M: Checked>(model: &M, tally: &Tally, selection: Selection)
     Coverage::of(model, tally, selection).to_json()
 }
 
+/// What a model leaves out of every search. Finding that out can take a step of the model.
+pub(crate) struct Limitations {
+    reasons: Option<Value>,
+    scope: Option<TestScope>,
+}
+
+impl Limitations {
+    pub fn of<M: Checked>(model: &M) -> Self {
+        Self { reasons: not_applicable_json(model, true), scope: scope_of(model, true) }
+    }
+}
+
 impl Coverage {
     pub fn of<M: Checked>(model: &M, tally: &Tally, selection: Selection) -> Self {
-        Self::with_reasons(model, tally, selection, not_applicable_json(model, true).as_ref())
+        Self::within(model, tally, selection, &Limitations::of(model))
     }
 
-    /// The same with the given [reasons](not_applicable_json). Only finding those can take a step of the model.
-    pub fn with_reasons<M: Checked>(
+    /// The same with known limitations.
+    pub fn within<M: Checked>(
         model: &M,
         tally: &Tally,
         selection: Selection,
-        reasons: Option<&Value>,
+        limitations: &Limitations,
     ) -> Self {
         let facts = model.facts();
         let absent = model.absent_kinds();
@@ -44,7 +58,8 @@ impl Coverage {
                 .collect(),
             branches: facts.branches.iter().copied().zip(tally.branches).collect(),
             halted_sequences: Some(tally.halted),
-            not_applicable: reasons.map(Named::read).unwrap_or_default(),
+            not_applicable: limitations.reasons.as_ref().map(Named::read).unwrap_or_default(),
+            test_scope: limitations.scope.clone(),
             remedies: Named::default(),
             counters: counters(tally, model.run_facts().counted),
         }
@@ -94,7 +109,10 @@ fn counters(tally: &Tally, paths: &[&str]) -> Value {
 }
 
 /// The invariants that cannot apply and whatever else is left open, each with its reason.
-pub(crate) fn not_applicable_json<M: Checked>(model: &M, is_search: bool) -> Option<Value> {
+pub(in crate::report) fn not_applicable_json<M: Checked>(
+    model: &M,
+    is_search: bool,
+) -> Option<Value> {
     let reasons =
         model.not_applicable().into_iter().map(|(name, why)| (name.to_owned(), why.into()));
     let open = model.left_open(is_search).into_iter();

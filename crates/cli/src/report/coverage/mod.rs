@@ -6,19 +6,25 @@ mod count;
 mod named;
 mod text;
 
+pub(crate) use count::Limitations;
 pub use count::coverage_json;
-pub(crate) use count::not_applicable_json;
+pub(super) use count::not_applicable_json;
 pub(super) use named::Named;
 pub use text::coverage_text;
-pub(super) use text::not_applicable_text;
 
+use crate::report::summary::scope_from_reasons;
+use highwater_engine::unstable::TestScope;
 use highwater_engine::vocabulary::Claim;
 use highwater_types::PropertyId;
+use serde::de::DeserializeOwned;
 use serde::{Deserialize, Deserializer, Serialize};
 use serde_json::{Value, json};
 
 /// The field of [`Coverage::not_applicable`], which the results of explorations have too.
 pub(super) const NOT_APPLICABLE: &str = "not_applicable";
+
+/// The field of [`Coverage::scope`], which they have too.
+pub(super) const TEST_SCOPE: &str = "test_scope";
 
 /// The field of [`Coverage::remedies`].
 pub(super) const REMEDIES: &str = "remedies";
@@ -42,11 +48,14 @@ pub(crate) struct Coverage {
     pub invariants: Named<InvariantCounts>,
     /// The number of sequences that have reached each.
     pub branches: Named<u64>,
-    #[serde(deserialize_with = "count_if_any")]
+    #[serde(deserialize_with = "if_well_formed")]
     pub halted_sequences: Option<u64>,
     /// The invariants that cannot apply and whatever else is left open, each with its reason.
     #[serde(skip_serializing_if = "Named::is_empty")]
     pub not_applicable: Named<String>,
+    /// Only models of nodes have it.
+    #[serde(skip_serializing_if = "Option::is_none", deserialize_with = "if_well_formed")]
+    test_scope: Option<TestScope>,
     /// What to do about some of the checks that were [waived](Self::not_judged).
     #[serde(skip_serializing_if = "Named::is_empty")]
     pub remedies: Named<String>,
@@ -102,8 +111,10 @@ fn counters_in(group: &Value) -> Vec<(String, u64)> {
     counters
 }
 
-fn count_if_any<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<u64>, D::Error> {
-    Value::deserialize(deserializer).map(|value| value.as_u64())
+fn if_well_formed<'de, D: Deserializer<'de>, T: DeserializeOwned>(
+    deserializer: D,
+) -> Result<Option<T>, D::Error> {
+    Value::deserialize(deserializer).map(|value| T::deserialize(value).ok())
 }
 
 impl InvariantCounts {
@@ -120,6 +131,17 @@ impl Coverage {
 
     pub fn to_json(&self) -> Value {
         json!(self)
+    }
+
+    /// The faults that the searches have tried, and what they have left out.
+    pub fn scope(&self) -> TestScope {
+        self.test_scope.clone().unwrap_or_else(|| scope_from_reasons(&self.not_applicable))
+    }
+
+    /// Whether this number of sequences is over half of those whose recovery was judged.
+    pub fn is_most(&self, sequences: u64) -> bool {
+        let recovery = self.invariants.get(PropertyId::Recovery.name());
+        recovery.is_some_and(|it| 2 * sequences > it.tested)
     }
 
     /// The number of sequences that have reached each situation of nodes.

@@ -10,21 +10,15 @@ use serde_json::Value;
 /// Coverage as text, including properties that were not tested; a missing count is 0.
 pub fn coverage_text(coverage: &Value) -> String {
     let coverage = Coverage::read(coverage);
-    let mut text = coverage.operations_text();
-    text += &coverage.invariants_text();
-    text += &not_applicable_text(&coverage.not_applicable);
+    let mut gaps = not_applicable_text(&coverage.not_applicable);
     if let Some(halted @ 1..) = coverage.halted_sequences {
-        text += &format!("\n{} ended early by a limit of the model\n", counted(halted, "sequence"));
+        gaps += &format!("\n{} ended early by a limit of the model\n", counted(halted, "sequence"));
     }
-    text += &coverage.branches_text();
-    if coverage.has_situations() {
-        text += &coverage.situations_text();
-    }
-    text + &coverage.observations_text()
+    coverage.tables(&gaps)
 }
 
 /// A line for each invariant that cannot apply.
-pub(in crate::report) fn not_applicable_text(reasons: &Named<String>) -> String {
+fn not_applicable_text(reasons: &Named<String>) -> String {
     let lines = reasons.iter().map(|(name, why)| match why.strip_prefix(UNCHECKED) {
         Some(how) => format!("NOT CHECKED: {name} ({how})\n"),
         None => format!("NOT APPLICABLE: {name} ({why})\n"),
@@ -33,6 +27,16 @@ pub(in crate::report) fn not_applicable_text(reasons: &Named<String>) -> String 
 }
 
 impl Coverage {
+    /// All counts. `gaps` follows those of the invariants.
+    pub fn tables(&self, gaps: &str) -> String {
+        let mut text = self.operations_text() + &self.invariants_text() + gaps;
+        text += &self.branches_text();
+        if self.has_situations() {
+            text += &self.situations_text();
+        }
+        text + &self.observations_text()
+    }
+
     /// One or two lines, including requested properties that were not tested.
     pub fn in_short(&self, asked_for: &Value) -> String {
         let tested = self.tested().len();
@@ -51,7 +55,7 @@ impl Coverage {
     }
 
     /// A line for each invariant on which a checker gave up.
-    pub(in crate::report) fn undecided_text(&self) -> String {
+    fn undecided_text(&self) -> String {
         let mut text = String::new();
         for (name, counts) in self.invariants.iter() {
             if let Some(count @ 1..) = counts.undecided_sequences {

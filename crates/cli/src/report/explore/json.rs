@@ -2,7 +2,8 @@
 
 use super::{ExploreReport, configuration_of};
 use crate::report::Finding;
-use crate::report::coverage::{NOT_APPLICABLE, not_applicable_json};
+use crate::report::coverage::{NOT_APPLICABLE, TEST_SCOPE, not_applicable_json};
+use crate::report::summary::scope_of;
 use highwater_engine::model::Checked;
 use serde_json::{Map, Value, json};
 
@@ -52,6 +53,9 @@ impl<M: Checked> ExploreReport<'_, M> {
         }
         if let Some(reasons) = not_applicable_json(self.exploration.model, false) {
             json[NOT_APPLICABLE] = reasons;
+        }
+        if let Some(scope) = scope_of(self.exploration.model, false) {
+            json[TEST_SCOPE] = json!(scope);
         }
         json
     }

@@ -1,15 +1,23 @@
 //! The result of an exploration as text.
 
 use super::{ExploreReport, configuration_of};
-use crate::report::coverage::{Named, not_applicable_json, not_applicable_text};
+use crate::report::Summary;
+use crate::report::coverage::{Named, not_applicable_json};
+use crate::report::summary::{Label, ROOM, scope_from_reasons, scope_of};
+use crate::report::survey::{FindingPage, counts_of_exploration};
 use highwater_base::text::counted;
 use highwater_engine::explore::{Explored, Extent};
 use highwater_engine::model::Checked;
 use highwater_engine::run::NO_PANIC;
+use highwater_engine::unstable::{Gap, TestScope};
 use highwater_render::{Picture, TEXT_WIDTH};
 
 /// The hint for an exploration that does not end.
 pub(crate) const UNBOUNDED: &str = "if the states never end, bound them with --operations, or those of a state machine with `StateMachine::in_bounds`";
+
+const ALL_STATES: &str = "Every state within the bounds was checked.";
+const ALL_VIOLATIONS: &str = "Every violation within the bounds was looked for, except panics in equivalent orders, \
+    which partial-order reduction skips.";
 
 /// Maximum number of levels whose sizes are printed.
 const LEVELS_SHOWN: usize = 200;
@@ -17,6 +25,11 @@ const LEVELS_SHOWN: usize = 200;
 impl<M: Checked> ExploreReport<'_, M> {
     /// The whole result as text.
     pub fn text(&self) -> String {
+        self.runs_in_words() + &self.summary(None).whole_text()
+    }
+
+    /// The counterexamples; may be empty.
+    pub(crate) fn runs_in_words(&self) -> String {
         let explored = self.explored;
         let mut text = String::new();
         for finding in &self.findings {
@@ -33,76 +46,114 @@ impl<M: Checked> ExploreReport<'_, M> {
             };
             text.push_str(&format!("{words}\n{shorter}\n\n"));
         }
-        text.push_str(&format!(
-            "{} visited, {} generated, depth {} (1 for the initial state)\n",
-            counted(explored.distinct(), "state"),
-            explored.generated(),
-            explored.levels.len()
-        ));
-        if explored.counts.beyond > 0 {
-            let beyond = explored.counts.beyond;
-            text.push_str(&format!(
-                "{beyond} successors beyond the model's own bounds: checked, but not expanded\n"
-            ));
-        }
-        let mut levels: Vec<_> = explored.levels.iter().map(u64::to_string).collect();
-        if levels.len() > LEVELS_SHOWN {
-            levels.splice(LEVELS_SHOWN / 2..levels.len() - LEVELS_SHOWN / 2, ["…".into()]);
-        }
-        text.push_str(&format!("states per level: {}\n", levels.join(" ")));
-        text.push_str(&format!("bounds: {}\n", self.exploration.bounds));
-        let configuration = configuration_of(self.exploration.model, &[]);
-        if !configuration.is_empty() {
-            text.push_str(&format!("configuration: {configuration}\n"));
-        }
-        let collisions = explored.collisions;
-        text.push_str(&format!(
-            "probability of a fingerprint collision: {:.1e} calculated, {:.1e} from the fingerprints\n",
-            collisions.calculated, collisions.actual
-        ));
-        text.push_str(&self.soundness());
-        let [never_applied, not_tested] = if explored.is_reduced {
-            ["never applied, or left out", "not tested, or left out"]
-        } else {
-            ["NEVER APPLIED", "NOT TESTED"]
-        };
-        for (what, names) in [
-            ("satisfied (reachability)", self.seen()),
-            ("NEVER SATISFIED (reachability)", self.never_seen()),
-            (never_applied, self.never_applied()),
-            (not_tested, self.not_tested()),
-            ("NOT CHECKED", self.not_checked()),
-            ("UNDECIDED (a limit of the checker was reached)", self.undecided()),
-        ] {
-            if !names.is_empty() {
-                text.push_str(&format!("{what}: {}\n", names.join(", ")));
-            }
-        }
-        let reasons = not_applicable_json(self.exploration.model, false).unwrap_or_default();
-        text.push_str(&not_applicable_text(&Named::read(&reasons)));
-        if self.exploration.model.run_facts().has_second_phase && !self.exploration.second_phase {
-            text.push_str("quiescence and recovery were not checked\n");
-        }
-        text.push_str(&format!("\n{}\n", self.conclusion()));
         text
     }
 
-    /// A line on how far the model was audited, or on why it was not exhausted; may be empty.
-    fn soundness(&self) -> String {
-        let what = "audited for determinism and state identity";
-        let Explored { extent, counts, unsound, .. } = self.explored;
-        match self.audited() {
-            Some(states) if states == self.explored.distinct() => format!("{what}: every state\n"),
-            Some(states) => format!("{what}: {states} states, from every depth\n"),
-            None if self.needs_audit() => format!("not {what}: the expander has no audit\n"),
-            None if *extent != Extent::Exhausted
-                && unsound.is_none()
-                && counts.beyond == 0
-                && !self.is_violated() =>
-            {
-                format!("{UNBOUNDED}\n")
+    /// The page of the result, after this number of seconds.
+    pub(crate) fn html(&self, pages: &[FindingPage], seconds: f64) -> String {
+        self.summary(Some(seconds)).page(counts_of_exploration(&self.json(), pages))
+    }
+
+    /// What the exploration has checked in this number of seconds, and what is left.
+    pub(crate) fn summary(&self, seconds: Option<f64>) -> Summary {
+        let (explored, model) = (self.explored, self.exploration.model);
+        let mut summary = Summary::new(self.conclusion());
+        if self.is_clean() {
+            summary.lead(if explored.is_reduced { ALL_VIOLATIONS } else { ALL_STATES }.into());
+        }
+        let time = seconds.map_or(String::new(), |seconds| format!("in {seconds:.1} s: "));
+        if let Some(seconds) = seconds {
+            summary.detail(format!("{:.0} states/s", explored.distinct() as f64 / seconds));
+        }
+        let (states, generated) = (counted(explored.distinct(), "state"), explored.generated());
+        let depth = explored.levels.len();
+        summary.fact(
+            "Tested",
+            format!("{time}{states} visited, {generated} generated, depth {depth}"),
+        );
+        // `--operations` takes this list with or without blanks.
+        let bounds = self.exploration.bounds.to_string();
+        summary
+            .fact("Bounds", if bounds.len() > ROOM { bounds.replace(',', ", ") } else { bounds });
+        let scope = scope_of(model, false);
+        let omitted: &[_] = if scope.is_some() { &["faults", "copies"] } else { &[] };
+        summary.fact("With", configuration_of(model, omitted));
+        summary.fact("Satisfied", self.seen().join(", "));
+        self.add_gaps(&mut summary, scope);
+        let next = match explored.extent {
+            _ if self.is_violated() || explored.unsound.is_some() => "",
+            Extent::Exhausted if self.is_clean() => {
+                "Raise the bounds with --operations, or try longer runs with `search`."
             }
-            None => String::new(),
+            Extent::Exhausted => "Remove the cause that the first line names, and explore again.",
+            _ if explored.counts.beyond > 0 => "Raise the limit that has ended it.",
+            _ => {
+                summary.note(UNBOUNDED.into());
+                "Raise the limit that has ended it, or lower the bounds."
+            }
+        };
+        self.add_counts(&mut summary);
+        summary.then(next);
+        summary
+    }
+
+    fn add_gaps(&self, summary: &mut Summary, scope: Option<TestScope>) {
+        let model = self.exploration.model;
+        let mut add = |label, names: Vec<&str>, reason: Option<&str>| {
+            if !names.is_empty() {
+                summary.gap(
+                    label,
+                    Gap { reason: reason.map(Into::into), ..Gap::new(names.join(", ")) },
+                );
+            }
+        };
+        let reduced = self.explored.is_reduced.then_some("or only in orders that --por skips");
+        add(Label::NeverSatisfied, self.never_seen(), None);
+        add(Label::NotTested, self.not_tested(), reduced);
+        add(Label::Undecided, self.undecided(), Some("a limit of the checker was reached"));
+        add(Label::NotChecked, self.not_checked(), None);
+        add(Label::NeverApplied, self.never_applied(), reduced);
+        // A counterexample needs no more caveats.
+        if self.is_violated() {
+            return;
+        }
+        summary.names(Label::LeftOut, &self.skipped(), Some("omit --no-second-phase"));
+        summary.names(Label::LeftOut, &self.left_out(), Some("add them to --operations"));
+        let reasons = Named::read(&not_applicable_json(model, false).unwrap_or_default());
+        summary.add_scope(scope.unwrap_or_else(|| scope_from_reasons(&reasons)).gaps, &reasons);
+        if self.needs_audit() && self.audited().is_none() {
+            let gap =
+                Gap::new("determinism and state identity").because("the expander has no audit");
+            summary.gap(Label::NotChecked, gap);
+        }
+    }
+
+    fn add_counts(&self, summary: &mut Summary) {
+        let Explored { counts, levels, collisions, .. } = self.explored;
+        if let beyond @ 1.. = counts.beyond {
+            let gap = Gap::new(format!("{beyond} successors beyond the model's own bounds"));
+            summary.gap(Label::LeftOut, gap.because("checked, but not expanded"));
+        }
+        let what = "audited for determinism and state identity";
+        match self.audited() {
+            Some(states) if states == self.explored.distinct() => {
+                summary.note(format!("{what}: every state"))
+            }
+            Some(states) => summary.note(format!("{what}: {states} states, from every depth")),
+            None => {}
+        }
+        let mut levels: Vec<_> = levels.iter().map(u64::to_string).collect();
+        if levels.len() > LEVELS_SHOWN {
+            levels.splice(LEVELS_SHOWN / 2..levels.len() - LEVELS_SHOWN / 2, ["…".into()]);
+        }
+        summary.note(format!(
+            "probability of a fingerprint collision: {:.1e} calculated, {:.1e} from the fingerprints",
+            collisions.calculated, collisions.actual
+        ));
+        summary.detail(format!("states per level: {}", levels.join(" ")));
+        let configuration = configuration_of(self.exploration.model, &[]);
+        if !configuration.is_empty() {
+            summary.detail(format!("configuration: {configuration}"));
         }
     }
 
@@ -129,21 +180,7 @@ impl<M: Checked> ExploreReport<'_, M> {
                 } else {
                     format!(" of {checked}")
                 };
-                let all = if explored.is_reduced {
-                    "Every violation within the bounds was looked for, except panics in equivalent orders, which \
-                     partial-order reduction skips."
-                } else {
-                    "Every state within the bounds was checked."
-                };
-                let left_out = match self.left_out().join(", ") {
-                    none if none.is_empty() => none,
-                    names => format!("\nLEFT OUT by the bounds, see --operations: {names}"),
-                };
-                let skipped = match self.skipped().join(", ") {
-                    none if none.is_empty() => none,
-                    checks => format!("\nLEFT OUT by --no-second-phase: {checks}"),
-                };
-                format!("exhausted: clean{of}, {title}. {all}{left_out}{skipped}")
+                format!("exhausted: clean{of}, {title}")
             }
             Extent::Exhausted if self.overlooks().is_some() => format!(
                 "undecided: states that differ only in {} count as one, so some may have been missed, and their \

@@ -3,7 +3,8 @@
 mod table;
 
 pub(crate) use table::{
-    OPEN_CHANGE, SITUATIONS, counter_of, situation_bits, situations, situations_of_proofs,
+    OPEN_CHANGE, ROUTINELY_SKIPPED, SITUATIONS, counter_of, situation_bits, situations,
+    situations_of_proofs,
 };
 
 use crate::api::faults::Attribute;

@@ -149,6 +149,16 @@ situations! {
         |model| model.log.is_some();
 }
 
+/// The counters of the checks that a search skips by its own choice, or where no protocol could pass them.
+pub(crate) const ROUTINELY_SKIPPED: [&str; 6] = [
+    SITUATIONS[Situation::WithoutRecovery as usize],
+    SITUATIONS[Situation::TooFewLeft as usize],
+    SITUATIONS[Situation::TooFewHealthy as usize],
+    SITUATIONS[Situation::OneWayLeader as usize],
+    SITUATIONS[Situation::SlowLeader as usize],
+    SITUATIONS[Situation::Damaged as usize],
+];
+
 /// The bit of a situation that shows how far a proof reaches. Searches do not count it.
 pub(super) const LATE_TRUNCATION: usize = 63;
 

@@ -9,6 +9,7 @@ use crate::world::setup::Setup;
 use crate::{Id, Step};
 use highwater_base::debug_text;
 use highwater_engine::panel::{EventKind, Look, Looks, Story};
+use highwater_engine::unstable::tell_message;
 use highwater_engine::vocabulary::{NodeText, events};
 use serde_json::json;
 use std::collections::{BTreeMap, BTreeSet};
@@ -92,13 +93,8 @@ impl Narrator<'_, '_> {
         let actor = entry.step.node().map(|it| setup.host_index(it));
         self.story.at(entry.tick);
         if let Step::Deliver { from, to, .. } = entry.step {
-            self.story.send(
-                u64::MAX,
-                setup.host_index(from),
-                setup.host_index(to),
-                entry.cause(setup),
-            );
-            self.story.deliver(u64::MAX);
+            let [from, to] = [from, to].map(|it| setup.host_index(it));
+            tell_message(self.story, from, to, entry.cause(setup));
         } else {
             self.story.happen(&events::STALL_CAUSE, actor, [entry.cause(setup).into()]);
         }

@@ -68,9 +68,17 @@ fn roles(journal: &Journal<'_>) -> Option<String> {
         if let Some(since) = lane.roles.since(|role| role.leads) {
             leaders.push(format!("{node} leads {}", from(since.tick)));
         }
-        if let Some(since) = lane.roles.since(Role::is_outside) {
-            outsiders.push(format!("{node} is outside the ISR {}", from(since.tick)));
-        }
+        let outside = lane.roles.since(Role::is_outside).map(|since| from(since.tick));
+        outsiders.extend(match (&lane.isr_exits()[..], outside) {
+            (exits @ [first, _, ..], outside) => {
+                let end = outside.map_or(String::new(), |it| format!(", and stays outside {it}"));
+                Some(format!(
+                    "{node} leaves the ISR {} times from tick {first} on{end}",
+                    exits.len()
+                ))
+            }
+            (_, outside) => outside.map(|it| format!("{node} is outside the ISR {it}")),
+        });
     }
     Some([leaders, outsiders].concat().join("; "))
 }

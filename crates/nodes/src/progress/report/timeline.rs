@@ -70,6 +70,15 @@ pub(super) struct Lane {
     pub hw_lag: Series<Option<usize>>,
 }
 
+impl Lane {
+    /// The ticks in which the node has left the ISR. A time without a leader has no ISR, and does not count.
+    pub fn isr_exits(&self) -> Vec<u64> {
+        let known = self.roles.0.iter().filter_map(|(at, role)| Some((at.tick, role.is_in_isr?)));
+        let known: Vec<_> = known.collect();
+        known.windows(2).filter(|pair| pair[0].1 && !pair[1].1).map(|pair| pair[1].0).collect()
+    }
+}
+
 pub(super) struct Timeline {
     /// By the index of the host.
     pub lanes: Vec<Lane>,
@@ -155,4 +164,21 @@ fn lag(log: &LogView, best: &LogView) -> usize {
 
 fn hw_lag(log: &LogView, best: &LogView) -> usize {
     best.committed.entries().saturating_sub(log.committed.entries())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn each_exit_from_the_isr_counts_once() {
+        let mut lane = Lane::default();
+        let (inside, outside) = (Some(true), Some(false));
+        for (tick, is_in_isr) in
+            (0..).zip([inside, outside, None, outside, inside, None, inside, outside])
+        {
+            lane.roles.set(Moment { tick, steps: 0 }, Role { leads: false, is_in_isr });
+        }
+        assert_eq!(lane.isr_exits(), [1, 7]);
+    }
 }

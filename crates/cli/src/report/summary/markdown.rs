@@ -1,0 +1,33 @@
+//! A summary as Markdown, without its verdict.
+
+use super::Summary;
+use crate::report::markdown::{code, escaped};
+
+impl Summary {
+    pub(in crate::report) fn markdown(&self) -> String {
+        let mut text: String = self.lead.iter().map(|it| format!("\n{}\n", escaped(it))).collect();
+        text.push('\n');
+        for (label, words) in &self.facts {
+            text += &format!("- **{label}** {}\n", escaped(words));
+        }
+        for row in &self.gaps {
+            let remedy = match &row.gap.remedy {
+                Some(remedy) if remedy.contains('`') => format!(": {}", with_code(remedy)),
+                Some(remedy) => format!(": {}", code(remedy)),
+                None => String::new(),
+            };
+            text += &format!("- **{}** {}{remedy}\n", row.heading(), escaped(&row.words()));
+        }
+        text.extend(self.notes.iter().map(|it| format!("- {}\n", escaped(it))));
+        if !self.next.is_empty() {
+            text += &format!("- **Next** {}\n", with_code(&self.next));
+        }
+        text
+    }
+}
+
+/// A sentence whose parts in backticks are code.
+fn with_code(sentence: &str) -> String {
+    let part = |(index, part)| if index % 2 == 1 { code(part) } else { escaped(part) };
+    sentence.split('`').enumerate().map(part).collect()
+}

@@ -1,0 +1,88 @@
+//! A summary as the head of a page, in the design of a finding's.
+
+use super::{Row, Summary};
+use highwater_base::text::harmless;
+use highwater_base::verdict::{CLEAN, VIOLATED};
+use highwater_render::{Cell, Survey, unstable};
+
+impl Summary {
+    /// A page that has this summary, the sections of `survey`, and the details.
+    pub(in crate::report) fn page(&self, mut survey: Survey) -> String {
+        let details: Vec<_> = self.details.iter().map(|it| vec![Cell::from(it.clone())]).collect();
+        survey.table("Further counts", "", &[], &details);
+        unstable::page(
+            &format!("<div class=\"head\">{}{}</div>", self.tested(), self.open()),
+            &survey,
+        )
+    }
+
+    /// The verdict, the facts and the next step.
+    fn tested(&self) -> String {
+        let line = self.verdict.strip_prefix("exhausted: ").unwrap_or(&self.verdict);
+        let word = line.split([':', ' ', ',']).next().unwrap_or_default();
+        let badge = match word {
+            CLEAN => "<span class=\"verdict clean\">✓ Clean</span>",
+            VIOLATED => "<span class=\"verdict violated\">✗ Violated</span>",
+            _ => "<span class=\"verdict\">? No verdict</span>",
+        };
+        let mut html = format!(
+            "<div class=\"what\"><p class=\"eyebrow\">{badge}</p><h1>{}</h1>",
+            text(&self.verdict)
+        );
+        html.extend(self.lead.iter().map(|it| format!("<p>{}</p>", text(it))));
+        html += "<dl class=\"terms\">";
+        for (label, words) in &self.facts {
+            html += &format!("<dt>{label}</dt><dd>{}</dd>", text(words));
+        }
+        html += "</dl>";
+        html.extend(self.notes.iter().map(|it| format!("<p class=\"statement\">{}</p>", text(it))));
+        if !self.next.is_empty() {
+            html += &format!("<p class=\"next-step\"><b>Next:</b> {}</p>", with_code(&self.next));
+        }
+        html + "</div>"
+    }
+
+    fn open(&self) -> String {
+        if self.gaps.is_empty() {
+            return String::new();
+        }
+        let rows: String = self.gaps.iter().map(row).collect();
+        format!(
+            "<section class=\"story\"><h2>What is left <small>the riskiest first</small></h2>\
+             <table class=\"gaps\">{rows}</table></section>"
+        )
+    }
+}
+
+fn row(row: &Row) -> String {
+    let class = if row.label.is_grave() { " class=\"bad\"" } else { "" };
+    let reason = row
+        .gap
+        .reason
+        .as_deref()
+        .map(|it| format!(" <span class=\"reason\">({})</span>", text(it)));
+    // Without a remedy, the subject has the whole row.
+    let (span, remedy) = match &row.gap.remedy {
+        Some(remedy) if remedy.contains('`') => ("", format!("<td>{}</td>", with_code(remedy))),
+        Some(remedy) => ("", format!("<td><code>{}</code></td>", text(remedy))),
+        None => (" colspan=\"2\"", String::new()),
+    };
+    format!(
+        "<tr><th scope=\"row\"><span{class}>{}</span></th><td{span}>{}{}</td>{remedy}</tr>",
+        text(&row.heading()),
+        text(&row.gap.subject),
+        reason.unwrap_or_default()
+    )
+}
+
+fn text(words: &str) -> String {
+    highwater_render::escaped(&harmless(words))
+}
+
+/// A sentence whose parts in backticks are code.
+fn with_code(sentence: &str) -> String {
+    let part = |(index, part)| {
+        if index % 2 == 1 { format!("<code>{}</code>", text(part)) } else { text(part) }
+    };
+    sentence.split('`').enumerate().map(part).collect()
+}

@@ -1,0 +1,125 @@
+//! The parts of a summary that come from the coverage of searches.
+
+use super::{Label, Summary};
+use crate::report::Confidence;
+use crate::report::coverage::Coverage;
+use highwater_base::text::counted;
+use highwater_engine::unstable::Gap;
+
+/// The invariants that nodes get only by a claim. They are named, so that its author sees that the claim has an effect.
+const CLAIMED: [&str; 2] = ["leader-writes", "weak-reads"];
+
+impl Summary {
+    /// Adds the numbers of tested invariants and claims, and the faults.
+    pub(in crate::report) fn add_tested(&mut self, coverage: &Coverage) {
+        let tested = coverage.tested();
+        let mut words = counted(tested.len() as u64, "invariant");
+        let claimed: Vec<_> = CLAIMED.into_iter().filter(|it| tested.contains(it)).collect();
+        if !claimed.is_empty() {
+            words += &format!(", including {}", claimed.join(", "));
+        }
+        let claims = coverage.claims();
+        let claims = claims.iter().filter(|(_, count)| **count > 0).enumerate();
+        let claims: Vec<_> = claims
+            .map(|(index, (name, &count))| match index {
+                0 => format!("{name} in {}", counted(count, "sequence")),
+                _ => format!("{name} in {count}"),
+            })
+            .collect();
+        if !claims.is_empty() {
+            words += &format!("; progress: {}", claims.join(", "));
+        }
+        self.fact("Tested", words);
+        self.fact("Under", faults_in_words(&coverage.scope().faults));
+        if !tested.is_empty() {
+            self.detail(format!("tested: {}", tested.join(", ")));
+        }
+    }
+
+    /// Adds all that the searches have left open. The invariants and claims that they have not tested come first.
+    pub(in crate::report) fn add_open(&mut self, coverage: &Coverage, untested: &[String]) {
+        let in_sequences = |count| Some(format!("in {}", counted(count, "sequence")));
+        self.names(Label::NotTested, untested, None);
+        for (name, counts) in coverage.invariants.iter() {
+            if let Some(count @ 1..) = counts.undecided_sequences {
+                self.row(Label::Undecided, in_sequences(count), Gap::new(name), name.into());
+            }
+        }
+        if let Some(count @ 1..) = coverage.halted_sequences {
+            let gap = Gap::new("their rest, because a limit of the model ended them early");
+            self.row(Label::Undecided, in_sequences(count), gap, counted(count, "sequence"));
+        }
+        let scope = coverage.scope();
+        for (what, &count) in coverage.not_judged().iter().filter(|(_, count)| **count > 0) {
+            if scope.routinely_skipped.iter().any(|it| it == what) && !coverage.is_most(count) {
+                self.detail(format!("NOT JUDGED in {}: {what}", counted(count, "sequence")));
+                continue;
+            }
+            let gap = Gap { remedy: coverage.remedies.get(what).cloned(), ..Gap::new(what) };
+            let brief = what.split([';', '(']).next().unwrap_or(what);
+            let brief = brief.split(", because").next().unwrap_or(brief).trim_end();
+            self.row(Label::NotJudged, in_sequences(count), gap, brief.into());
+        }
+        self.add_scope(scope.gaps, &coverage.not_applicable);
+        let unused = coverage.operations.names_where(|it| it.applied == 0 && !it.absent);
+        self.many(Label::NeverApplied, &unused, counted(unused.len() as u64, "operation"));
+        self.add_unreached(coverage);
+        self.add_lost_writes(coverage);
+    }
+
+    fn add_unreached(&mut self, coverage: &Coverage) {
+        let situations = coverage.situations();
+        let (counts, what) = if coverage.has_situations() {
+            (&situations, "situations")
+        } else {
+            (&coverage.branches, "branches of the protocol")
+        };
+        let missed = counts.names_where(|&count| count == 0);
+        let all = counts.len();
+        self.many(Label::NeverReached, &missed, format!("{} of {all} {what}", missed.len()));
+    }
+
+    /// Explains the accepted writes that no replica had at the end of a sequence.
+    fn add_lost_writes(&mut self, coverage: &Coverage) {
+        let strong = coverage.lost_writes("ALL_ISR");
+        if strong.writes > 0 {
+            let writes = counted(strong.writes, "accepted ALL_ISR write");
+            self.note(format!(
+                "{writes} lost every copy, as when all replicas lose power. Only serving without them is a violation."
+            ));
+            let sequences = counted(strong.sequences, "sequence");
+            self.detail(format!(
+                "service stopped in {} of the {sequences} that lost an ALL_ISR write",
+                strong.refusing_sequences
+            ));
+        }
+        if let writes @ 1.. = coverage.lost_writes("LEADER").writes {
+            let writes = counted(writes, "accepted LEADER write");
+            self.detail(format!("{writes} lost every copy, which that level allows"));
+        }
+    }
+
+    /// The estimates say little about nodes, whose known bugs hide behind states that have long been seen.
+    pub(in crate::report) fn add_confidence(
+        &mut self,
+        confidence: &Confidence,
+        coverage: &Coverage,
+    ) {
+        let has_nodes = coverage.has_situations();
+        for line in confidence.text_for(&[], has_nodes).lines() {
+            if has_nodes { self.detail(line.into()) } else { self.note(line.into()) }
+        }
+    }
+}
+
+/// A list in which the faults of messages share their noun.
+fn faults_in_words(faults: &[String]) -> String {
+    let of_messages: Vec<_> = faults.iter().filter_map(|it| it.strip_suffix(" messages")).collect();
+    let messages = match &of_messages[..] {
+        [] => None,
+        [only] => Some(format!("{only} messages")),
+        [first @ .., last] => Some(format!("{} and {last} messages", first.join(", "))),
+    };
+    let others = faults.iter().filter(|it| !it.ends_with(" messages")).cloned();
+    messages.into_iter().chain(others).collect::<Vec<_>>().join(", ")
+}

@@ -1,0 +1,208 @@
+//! A summary for the terminal. It fits a screen of 80 by 24.
+
+use super::{Row, Summary, joined};
+use console::measure_text_width as columns;
+use highwater_base::text::{cut, harmless};
+
+const WIDTH: usize = 80;
+/// The rows of a screen, without those of the prompt and of a command's first message.
+const ROWS_MAX: usize = 22;
+/// The columns at which facts and remedies begin.
+const INDENT: usize = 13;
+const REMEDIES: usize = 45;
+/// Number of columns of a fact's row.
+pub(in crate::report) const ROOM: usize = WIDTH - INDENT;
+/// The start of a row that belongs to the gap above it.
+const BELOW: &str = "  ";
+/// Number of columns of a clause that stays in one row.
+const CLAUSE_MAX: usize = 36;
+/// Number of characters of a fact or a gap, unless everything is asked for.
+const LETTERS_MAX: usize = 330;
+
+impl Summary {
+    /// The summary on one screen. If that is full, the notes give way, and then the least risky gaps keep only their
+    /// names.
+    pub(crate) fn text(&self) -> String {
+        let fits = |text: &String| rows_of(text) <= ROWS_MAX;
+        let gaps = self.gaps.len();
+        let with_notes =
+            (1..=self.notes.len()).rev().map(|notes| self.laid_out(gaps, notes, LETTERS_MAX));
+        let folded = |whole| self.laid_out(whole, 0, LETTERS_MAX);
+        with_notes.chain((0..=gaps).rev().map(folded)).find(fits).unwrap_or_else(|| folded(0))
+    }
+
+    /// All of it, with the details.
+    pub(crate) fn whole_text(&self) -> String {
+        let mut text = self.laid_out(self.gaps.len(), self.notes.len(), usize::MAX);
+        if !self.details.is_empty() {
+            text.push('\n');
+        }
+        text.extend(self.details.iter().map(|it| format!("{}\n", harmless(it))));
+        text
+    }
+
+    /// The text in which the first `whole` gaps have their own rows, with this number of notes.
+    fn laid_out(&self, whole: usize, notes: usize, letters: usize) -> String {
+        let mut text = format!("{}\n\n", harmless(&self.verdict));
+        text.extend(self.lead.iter().map(|it| wrapped("", it, 0)));
+        for (label, words) in &self.facts {
+            text += &labelled(label, &cut(words, letters));
+        }
+        let (shown, folded) = self.gaps.split_at(whole);
+        text.extend(shown.iter().map(|row| in_full(row, letters)));
+        let mut labels = Vec::new();
+        for Row { label, .. } in folded {
+            if !labels.contains(label) {
+                labels.push(*label);
+                let rows = folded.iter().filter(|it| it.label == *label);
+                let names = joined(&rows.map(|it| it.brief.as_str()).collect::<Vec<_>>());
+                text += &wrapped(&format!("{}: ", label.name()), &cut(&names, letters), INDENT);
+            }
+        }
+        for (index, note) in self.notes.iter().take(notes).enumerate() {
+            text += &labelled(if index == 0 { "Note" } else { "" }, note);
+        }
+        let mut next = self.next.clone();
+        if !folded.is_empty() {
+            next.push_str(" --show-coverage has all remedies.");
+        }
+        if !next.is_empty() {
+            text += &labelled("Next", next.trim_start());
+        }
+        text
+    }
+}
+
+/// A gap with its remedy, and then its reason.
+fn in_full(row: &Row, letters: usize) -> String {
+    let start = format!("{}: ", row.heading());
+    let Some(remedy) = &row.gap.remedy else {
+        return wrapped(&start, &cut(&row.words(), letters), INDENT);
+    };
+    let text = wrapped(&start, &cut(&row.gap.subject, letters), INDENT);
+    let mut text = with_remedy(text, &harmless(remedy));
+    text.extend(row.gap.reason.iter().map(|it| below(&cut(it, letters))));
+    text
+}
+
+/// Adds a remedy to the rows of a gap: in its column if it fits there, or else in parentheses, or else below.
+fn with_remedy(text: String, remedy: &str) -> String {
+    let used = columns(text.lines().last().unwrap_or_default());
+    let start = REMEDIES.max(used + 2);
+    if start + columns(remedy) <= WIDTH {
+        return format!("{}{}{remedy}\n", text.trim_end(), " ".repeat(start - used));
+    }
+    let enclosed = format!(" ({remedy})");
+    if used + columns(&enclosed) <= WIDTH {
+        return format!("{}{enclosed}\n", text.trim_end());
+    }
+    // An option must stay in one piece, so that it can be pasted.
+    if remedy.starts_with("--") {
+        return format!("{text}{BELOW}{remedy}\n");
+    }
+    text + &below(remedy)
+}
+
+fn below(words: &str) -> String {
+    wrapped(BELOW, words, BELOW.len())
+}
+
+fn labelled(label: &str, words: &str) -> String {
+    wrapped(&format!("{label:<INDENT$}"), words, INDENT)
+}
+
+/// `words` after `start`, with further rows at `indent`. A short clause is not split.
+fn wrapped(start: &str, words: &str, indent: usize) -> String {
+    let words = harmless(words);
+    let mut text = start.to_owned();
+    let mut used = columns(start);
+    let mut is_first = true;
+    for part in unbroken_parts(&words) {
+        if !is_first && used + 1 + columns(part) > WIDTH {
+            text += &format!("\n{}", " ".repeat(indent));
+            used = indent;
+        } else if !is_first {
+            text.push(' ');
+            used += 1;
+        }
+        text += part;
+        used += columns(part);
+        is_first = false;
+    }
+    text + "\n"
+}
+
+/// The short clauses and parentheses of a text, and the words of the rest.
+fn unbroken_parts(text: &str) -> Vec<&str> {
+    let is_short = |part: &str| columns(part) <= CLAUSE_MAX;
+    let mut parts = Vec::new();
+    for clause in split_at_blanks(text, |before, _| before.ends_with([',', ';', '.'])) {
+        if is_short(clause) {
+            parts.push(clause);
+            continue;
+        }
+        for part in split_at_blanks(clause, |before, after| {
+            before.ends_with(':') && !before.contains('(') || after.starts_with('(')
+        }) {
+            parts.extend(if is_short(part) { vec![part] } else { part.split(' ').collect() });
+        }
+    }
+    parts
+}
+
+/// Splits a text at each blank for which `is_break` holds. That gets the texts before and after the blank.
+fn split_at_blanks(text: &str, is_break: impl Fn(&str, &str) -> bool) -> Vec<&str> {
+    let mut parts = Vec::new();
+    let mut start = 0;
+    for (index, _) in text.match_indices(' ') {
+        if is_break(&text[start..index], &text[index + 1..]) {
+            parts.push(&text[start..index]);
+            start = index + 1;
+        }
+    }
+    parts.push(&text[start..]);
+    parts
+}
+
+/// The rows that a text takes on a screen, which wraps a longer line itself.
+fn rows_of(text: &str) -> usize {
+    text.lines().map(|line| columns(line).div_ceil(WIDTH).max(1)).sum()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::Label;
+    use super::*;
+    use highwater_engine::unstable::Gap;
+
+    fn with_gaps(count: usize) -> Summary {
+        let mut summary = Summary::new("clean: model".into());
+        for number in 0..count {
+            let gap = Gap::new(format!("gap-{number}.")).closed_by(format!("--close {number}."));
+            summary.gap(Label::NotChecked, gap);
+        }
+        summary
+    }
+
+    #[test]
+    fn a_full_screen_names_all_gaps_and_the_first_remedies() {
+        for count in 0..40 {
+            let text = with_gaps(count).text();
+            assert!(text.lines().count() <= ROWS_MAX && text.lines().all(|it| it.len() <= WIDTH));
+            assert!((0..count).all(|it| text.contains(&format!("gap-{it}."))), "{text}");
+            let remedies = (0..count).take_while(|it| text.contains(&format!("--close {it}.")));
+            let remedies = remedies.count();
+            assert!(remedies >= count.min(10), "{text}");
+            assert_eq!(text.contains("--show-coverage"), remedies < count, "{text}");
+        }
+        assert!(with_gaps(40).whole_text().contains("--close 39."));
+    }
+
+    #[test]
+    fn a_long_option_stays_in_one_piece() {
+        let option = format!("--faults {}", "drop,".repeat(20));
+        let mut summary = with_gaps(0);
+        summary.gap(Label::NotChecked, Gap::new("a\u{1b}[2Jb").closed_by(&*option));
+        assert!(summary.text().ends_with(&format!("NOT CHECKED: a\\u{{1b}}[2Jb\n  {option}\n")));
+    }
+}

@@ -1,0 +1,63 @@
+//! Hooks that Highwater's crates share. **Unstable:** any release may change or remove them.
+
+use crate::panel::Story;
+use serde::{Deserialize, Serialize};
+
+/// What reports ask only of nodes. [`Checked::unstable_hooks`](crate::model::Checked::unstable_hooks) returns it.
+pub trait Hooks {
+    /// The scope of a search, or else of an exploration.
+    fn test_scope(&self, is_search: bool) -> TestScope;
+}
+
+/// What a check of a model assumes, and what it leaves out.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub struct TestScope {
+    /// The faults that runs may have, in words.
+    pub faults: Vec<String>,
+    /// What no run has. The riskiest comes first.
+    pub gaps: Vec<Gap>,
+    /// The checks that every search skips in some runs, by their names in its coverage.
+    pub routinely_skipped: Vec<String>,
+    /// Whether `explore --any-network` accepts the model.
+    pub can_be_proved: bool,
+}
+
+/// Something that a clean result does not cover.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Gap {
+    /// Its name, as a noun phrase.
+    pub subject: String,
+    /// Why it is not covered, if the subject does not say that.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub reason: Option<String>,
+    /// The option or the declaration that covers it, in the language of the model.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub remedy: Option<String>,
+}
+
+impl Gap {
+    /// A gap without a reason or a remedy.
+    pub fn new(subject: impl Into<String>) -> Self {
+        Self { subject: subject.into(), reason: None, remedy: None }
+    }
+
+    /// The gap with this reason.
+    #[must_use]
+    pub fn because(self, reason: impl Into<String>) -> Self {
+        Self { reason: Some(reason.into()), ..self }
+    }
+
+    /// The gap with this remedy.
+    #[must_use]
+    pub fn closed_by(self, remedy: impl Into<String>) -> Self {
+        Self { remedy: Some(remedy.into()), ..self }
+    }
+}
+
+/// Reports a message that has no id, because it is sent and delivered at once.
+pub fn tell_message(story: &mut Story, from: usize, to: usize, words: String) {
+    let index = story.add_message(from, to, words);
+    story.deliver_at(index);
+}

@@ -1,0 +1,112 @@
+//! The limits within which the faults and the claims of a model are tested.
+
+use super::{Risk, Topic};
+use crate::progress::plan::Stress;
+use crate::progress::report::remedy;
+use crate::progress::{Bounds, Timeout};
+use crate::world::setup::Part;
+use crate::world::{Simulator, World};
+use crate::{Fault, Node, Nodes};
+use highwater_engine::model::Model;
+use highwater_engine::run::caught;
+use highwater_engine::vocabulary::Claim;
+
+pub(super) fn of<N: Node>(model: &Nodes<N>, is_search: bool) -> Vec<(Risk, Topic)> {
+    let simulator = model.simulator();
+    let faults = simulator.faults;
+    let mut all = Vec::new();
+    let losses = of_losses(simulator);
+    if !losses.is_empty() {
+        let when = if faults.has(Fault::LossesInTurn) { "at a time" } else { "in a whole run" };
+        let limit = format!("{} {when}", losses.join(", and "));
+        all.push((Risk::Medium, ("further losses".into(), limit)));
+    }
+    if !is_search {
+        all.extend(of_exploration(simulator).into_iter().map(|it| (Risk::Medium, it)));
+        return all;
+    }
+    if (simulator.is_responsive || simulator.serves_under_load)
+        && let Ok(Some(cluster)) = caught(|| model.start(0))
+    {
+        all.extend(of_time(simulator, &cluster.world));
+    }
+    for (topic, is_claimed) in [
+        ("slow followers", simulator.survives_slow_followers),
+        ("broken links", simulator.survives(Part::BrokenLinks)),
+    ] {
+        if is_claimed && !faults.has(Fault::Cut) {
+            all.push((Risk::High, (topic.into(), "add cut to --faults".into())));
+        }
+    }
+    for part in Part::GRAY {
+        if let Some(why) = simulator.excepted_parts[part as usize] {
+            all.push((Risk::Low, (part.name().into(), format!("excepted: {why}"))));
+        }
+    }
+    all
+}
+
+/// The limits of losses that are below the size of the cluster, in words.
+pub(super) fn of_losses(simulator: Simulator<'_>) -> Vec<String> {
+    let faults = simulator.faults;
+    let nodes = simulator.nodes;
+    let together = simulator.most_lossy(Fault::PowerLoss).unwrap_or(nodes);
+    let [power, disk] = [Fault::PowerLoss, Fault::LoseDisk].map(|it| faults.most(it, nodes));
+    let mut limits = vec![(power, "power"), (disk, "a disk")];
+    limits.retain(|&(most, _)| most > 0);
+    let is_shared = together < nodes.min(power + disk);
+    let shared: Vec<_> = limits.iter().map(|&(_, what)| what).collect();
+    let shared = shared.join(" or ");
+    limits.retain(|&(most, _)| most < if is_shared { together } else { nodes });
+    if is_shared {
+        limits.push((together, &*shared));
+    }
+    limits.iter().map(|(most, what)| format!("{most} of {nodes} nodes may lose {what}")).collect()
+}
+
+/// What the timeouts of the initial state leave open.
+fn of_time(simulator: Simulator<'_>, world: &World) -> Vec<(Risk, Topic)> {
+    let timeout_with = |latency| Timeout::of(&simulator, world, simulator.all(), latency);
+    let mut open = Vec::new();
+    if simulator.is_responsive {
+        let timeout = timeout_with(simulator.latency.unwrap_or(1)).ticks;
+        let bounds = Bounds::new(simulator.response_bounds, timeout, 0);
+        let source = if simulator.response_bounds.is_some() || simulator.longest_timeout.is_some() {
+            ""
+        } else if timeout > timeout_with(1).ticks {
+            ", by the latency"
+        } else {
+            ", by the timers"
+        };
+        open.push((Risk::Low, ("tighter bounds".into(), format!("{bounds}{source}"))));
+    }
+    if simulator.serves_under_load
+        && let Some(remedy) = remedy::of_long_timeout(&simulator, timeout_with(1))
+    {
+        open.push((Risk::High, ("a whole load".into(), remedy)));
+    }
+    open
+}
+
+/// The claims of progress that an exploration leaves to `search`.
+fn of_exploration(simulator: Simulator<'_>) -> Vec<Topic> {
+    let mut open = Vec::new();
+    let remedy = "`search` tests it; here, give --stress";
+    if simulator.serves_under_load && simulator.stress != Stress::Load {
+        open.push((Claim::Load.name().into(), remedy.into()));
+    }
+    let of_failover = match simulator.stress {
+        Stress::LeaderDies => "of a follower, and wherever too few nodes would be left",
+        Stress::FollowerDies => "of the leader, and wherever too few nodes would be left",
+        _ => remedy,
+    };
+    if simulator.fails_over {
+        open.push((Claim::Failover.name().into(), of_failover.into()));
+    }
+    let of_cases =
+        simulator.stress.case().map_or(remedy.into(), |it| format!("in cases other than {it}"));
+    if simulator.is_responsive {
+        open.push((Claim::Responsive.name().into(), of_cases));
+    }
+    open
+}

@@ -1,0 +1,148 @@
+//! A clean result fits a screen, and names each fault that it has not tried.
+
+use crate::support::command::{Folder, Printed, night_of, run};
+use serde_json::Value;
+
+/// A search, a proof, a plain exploration and a night.
+fn commands() -> [String; 4] {
+    [
+        "search --sequences 300".into(),
+        "explore --any-network --nodes 2 --operations write=1".into(),
+        "explore --operations write=1,deliver=2".into(),
+        format!("nightly --out out --seed 0 --shard 2/2 {}", night_of(1000)),
+    ]
+}
+
+fn texts(list: &Value) -> Vec<&str> {
+    list.as_array().unwrap().iter().map(|it| it.as_str().unwrap()).collect()
+}
+
+/// The scope of a short search.
+fn scope_of(options: &str) -> Value {
+    let search = format!("search --sequences 1 --ops 1..1 --json {options}");
+    Folder::new().command(&search).assert().json()["coverage"]["test_scope"].take()
+}
+
+#[test]
+fn no_clean_result_exceeds_a_screen() {
+    let mut lines = Vec::new();
+    for model in ["isr:fetch", "isr:distributed"] {
+        lines.extend(commands().map(|command| format!("{command} --model {model}")));
+    }
+    let [search, _, _, night] = commands();
+    lines.push(format!("{search} --model isr:distributed --faults crash --stress none"));
+    lines.push(format!("{search} --variant hardened --ops 1..3"));
+    lines.push("explore --variant hardened --operations write=1,tick".into());
+    lines.push(night);
+    for line in lines {
+        let text = run(&line, 0).text();
+        assert!(text.lines().count() <= 22 && text.contains("\nNext "), "{line}: {text}");
+        // The verdict is never wrapped, and neither is an option.
+        let is_wrapped = |row: &&str| !row.trim_start().starts_with("--faults");
+        let mut rows = text.lines().skip(1).filter(is_wrapped);
+        assert!(rows.all(|row| row.chars().count() <= 80), "{line}: {text}");
+    }
+}
+
+#[test]
+fn every_form_says_that_the_controller_never_failed() {
+    for command in commands() {
+        let folder = Folder::new();
+        let is_night = command.starts_with("nightly");
+        let html = if is_night { "" } else { "--html out" };
+        let mut forms = vec![folder.run(&format!("{command} --model isr:fetch {html}"), 0).text()];
+        forms.push(folder.read(match command.split(' ').next().unwrap() {
+            "search" => "out/search.html",
+            "explore" => "out/explore.html",
+            _ => "out/index.html",
+        }));
+        if is_night {
+            forms.push(folder.read("out/summary.md"));
+            forms.push(folder.run("report nightly out/summary.json", 3).text());
+        }
+        for form in forms {
+            let (_, rest) = form.split_once("failures of the controller").expect(&command);
+            assert!(rest.lines().next().unwrap().contains("--faults +controller"), "{form}");
+        }
+    }
+}
+
+#[test]
+fn each_fault_is_tried_or_named() {
+    let help = run("search --model isr:distributed --help", 0).words();
+    let names = help.split("Faults to survive: ").nth(1).unwrap().split(", or none").next();
+    let all = names.unwrap().split(", ").count();
+    // This model has a controller, clocks and limits of losses, so every fault could hit it.
+    for faults in ["", "--faults power_loss", "--faults drop,pause,lose_disk,io_error"] {
+        let scope = scope_of(&format!("--model isr:distributed {faults}"));
+        let is_fault = |gap: &&Value| {
+            gap["remedy"]
+                .as_str()
+                .is_some_and(|it| it.starts_with("--faults") || it.starts_with("Nodes::"))
+        };
+        let gaps = scope["gaps"].as_array().unwrap().iter().filter(is_fault);
+        let mut named: Vec<_> =
+            gaps.flat_map(|it| it["subject"].as_str().unwrap().split(", ")).collect();
+        named.extend(texts(&scope["faults"]));
+        named.sort_unstable();
+        assert!(named.windows(2).all(|pair| pair[0] != pair[1]), "{faults}: {named:?}");
+        assert_eq!(named.len(), all, "{faults}: {named:?}");
+    }
+}
+
+#[test]
+fn a_pasted_remedy_adds_its_faults_and_keeps_the_others() {
+    let mut pasted = 0;
+    for (model, faults) in
+        [("isr:fetch", ""), ("isr:fetch", "--faults none"), ("isr:distributed", "--faults drop")]
+    {
+        let before = scope_of(&format!("--model {model} {faults}"));
+        for gap in before["gaps"].as_array().unwrap() {
+            let Some(remedy) = gap["remedy"].as_str().filter(|it| it.starts_with("--faults"))
+            else {
+                continue;
+            };
+            let after = scope_of(&format!("--model {model} {remedy}"));
+            let mut wanted = texts(&before["faults"]);
+            wanted.extend(gap["subject"].as_str().unwrap().split(", "));
+            assert!(
+                wanted.iter().all(|it| texts(&after["faults"]).contains(it)),
+                "{remedy}: {after}"
+            );
+            pasted += 1;
+        }
+    }
+    assert!(pasted >= 10, "{pasted}");
+}
+
+#[test]
+fn the_remedy_finds_the_bug_that_the_gap_hides() {
+    run("search --model isr:fetch --sequences 20000 --faults +controller --shrink-for 1ms", 1);
+}
+
+#[test]
+fn what_was_never_tested_comes_before_other_gaps() {
+    let text = run("search --model isr:fetch --sequences 2 --ops 1..1", 0).text();
+    let first = text.lines().find(|row| row.starts_with("NOT ")).unwrap();
+    assert!(first.starts_with("NOT TESTED: "), "{text}");
+}
+
+#[test]
+fn a_result_of_an_earlier_release_keeps_its_gaps() {
+    let folder = Folder::new();
+    let mut json = folder.run("search --model isr:fetch --sequences 100 --json", 0).json();
+    json["coverage"].as_object_mut().unwrap().remove("test_scope").unwrap();
+    folder.write("old.json", json.to_string());
+    let text = folder.run("report merge old.json", 0).words();
+    assert!(text.contains("NOT CHECKED: disk faults (not claimed: lose_disk"), "{text}");
+}
+
+#[test]
+fn help_says_that_a_search_draws_the_stress() {
+    let default = |command: &str| {
+        let help = run(&format!("{command} --model isr:distributed --help"), 0).words();
+        let (_, rest) = help.split_once("--stress <NAME> ").unwrap();
+        rest.split("[default: ").nth(1).unwrap().split(']').next().unwrap().to_owned()
+    };
+    assert_eq!(["search", "nightly", "explore"].map(default), ["drawn", "drawn", "none"]);
+}
