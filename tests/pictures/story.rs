@@ -39,12 +39,12 @@ fn outliving(picture: &Value, last: u64) -> BTreeSet<u64> {
     {
         let &(sent, sending) =
             events.iter().find(|it| it.1["message"] == arrival["message"]).unwrap();
-        let crashes = events.iter().filter(|(at, event)| {
+        let crash = events.iter().rfind(|(at, event)| {
             (sent + 1..arrives).contains(at)
                 && is_crash(event)
                 && event["actor"] == sending["actor"]
         });
-        if let Some(&(crash, _)) = crashes.last() {
+        if let Some(&(crash, _)) = crash {
             steps.extend([sent, crash, arrives].into_iter().filter(|&it| it > 0));
         }
     }

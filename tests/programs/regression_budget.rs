@@ -3,7 +3,7 @@
 use super::hosted;
 use crate::support::command::{Folder, NO_VIOLATION, Printed};
 use crate::support::files::files;
-use serde_json::Value;
+use serde_json::{Value, json};
 
 /// A folder with three findings of the flaw `never-saves`.
 fn with_findings() -> Folder {
@@ -45,6 +45,23 @@ fn the_findings_of_a_program_share_a_stated_budget() {
     assert!(
         text.starts_with("saved run FAILS: tests/a.json\n") && !text.contains("trying"),
         "{text}"
+    );
+}
+
+#[test]
+fn a_search_beyond_the_budget_is_announced() {
+    let folder = with_findings();
+    let mut finding: Value = folder.read("tests/a.json").parse().unwrap();
+    // The code cannot follow these steps, because the node is up.
+    let restarts = vec![json!({"op": "restart", "node": "node-1"}); 30];
+    finding["operations"].as_array_mut().unwrap().splice(..0, restarts);
+    finding["found"]["sequence"] = 10.into();
+    folder.write("tests/a.json", finding.to_string());
+    let text = hosted(&folder, "replay --regression tests", "states", "").assert().code(0).text();
+    let announced: Vec<_> = text.lines().filter(|it| it.starts_with("searching ")).collect();
+    assert_eq!(
+        announced,
+        ["searching 80 new sequences, because its run no longer fits: tests/a.json"]
     );
 }
 

@@ -9,7 +9,7 @@ from ._declarations import Action, UsageError
 from ._encoding import encode, order
 from ._failure import calling_place, place
 from ._fencing import Fencing, carried_to
-from ._numbers import EPOCH, NODE, READ, TICKS, VALUE, VALUE_OR_NONE, Range, numbers_of_epochs
+from ._numbers import EPOCH, NODE, READ, TICKS, VALUE, VALUE_OR_NONE, Form, Range, numbers_of_epochs
 from ._text import message_texts
 
 T = TypeVar("T")
@@ -69,7 +69,7 @@ class Step:
         self.error: str | None = None
         """Describes the first number that is out of its range."""
 
-    def check(self, name: str, value: object, allowed: Range) -> None:
+    def check(self, name: str, value: object, allowed: Range | Form) -> None:
         # Raising here would hide a later failed assertion, and would cut a twin's step short.
         if not allowed.has(value) and not self.error:
             self.error = f"{calling_place()}: {allowed.error(name, value)}"

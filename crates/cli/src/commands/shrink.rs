@@ -11,7 +11,7 @@ use highwater_base::input;
 use highwater_base::stop;
 use highwater_base::text::counted;
 use highwater_engine::model::Checked;
-use highwater_engine::run::{NO_PANIC, aftermath, run};
+use highwater_engine::run::{NO_PANIC, Verdict, aftermath, run};
 use highwater_engine::scenario::{Expectation, ScenarioFile, text_in};
 use highwater_engine::search::shrink::{Shrinker, Target};
 use highwater_registry::Registration;
@@ -93,25 +93,7 @@ impl Shrink {
             None => verdict.failures.first(),
         };
         let Some(failure) = failure else {
-            let file = input::name(&self.file).display();
-            if let Some(other) = verdict.failures.first() {
-                return Err(Failed::from(format!(
-                    "{file}: nothing to shrink: the expected violation does not occur; `--invariant {}` shrinks another",
-                    other.property().name()
-                )));
-            }
-            if scenario.cycle_from.is_some() && verdict.is_clean() {
-                return Err(Failed::from(format!(
-                    "{file}: nothing to shrink: it is a lasso that violates no invariant; `live` finds short lassos itself"
-                )));
-            }
-            if verdict.is_clean() {
-                return Err(Failed::from(format!(
-                    "{file}: nothing to shrink: no invariant is violated"
-                )));
-            }
-            error(&format!("{file}: nothing to shrink: the run is undecided; `replay` shows why"));
-            return Ok(Exit::Undecided);
+            return self.nothing_to_shrink(&verdict, scenario.cycle_from.is_some());
         };
         interrupt::listen()?;
         let progress = ProgressBar::new_spinner().with_message("scenarios tried");
@@ -174,5 +156,26 @@ impl Shrink {
             ))?;
         }
         Ok(if is_certified { Exit::Clean } else { Exit::Undecided })
+    }
+
+    /// Explains a run that lacks the violation.
+    fn nothing_to_shrink(&self, verdict: &Verdict, is_lasso: bool) -> Result<Exit, Failed> {
+        let start = format!("{}: nothing to shrink", input::name(&self.file).display());
+        if let Some(other) = verdict.failures.first() {
+            return Err(Failed::from(format!(
+                "{start}: the expected violation does not occur; `--invariant {}` shrinks another",
+                other.property().name()
+            )));
+        }
+        if !verdict.is_clean() {
+            error(&format!("{start}: the run is undecided; `replay` shows why"));
+            return Ok(Exit::Undecided);
+        }
+        let why = if is_lasso {
+            "it is a lasso that violates no invariant; `live` finds short lassos itself"
+        } else {
+            "no invariant is violated"
+        };
+        Err(Failed::from(format!("{start}: {why}")))
     }
 }

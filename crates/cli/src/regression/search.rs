@@ -32,6 +32,8 @@ pub(super) struct Effort<'e> {
     pub is_in_time: &'e (dyn Fn() -> bool + Sync),
     /// Is called after each similar run.
     pub on_run: &'e (dyn Fn() + Sync),
+    /// Receives the length of a program's new search, if the budget does not limit that.
+    pub on_long_search: &'e (dyn Fn(u64) + Sync),
 }
 
 type FailingRun = (Scenario<AnyModel>, Target);
@@ -178,6 +180,9 @@ impl Search<'_> {
             Some(share) => share.div_ceil(RUNS_PER_SEQUENCE),
             None => needed,
         };
+        if source.is_slow() && !is_near_end {
+            (self.effort.on_long_search)(searched);
+        }
         let seed = found.map_or(0, |found| found.seed);
         let selection = self.selection;
         // A violation that does not count must not end the search.

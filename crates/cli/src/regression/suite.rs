@@ -69,7 +69,13 @@ impl Suite<'_> {
             let left = self.time.map(|it| it.saturating_sub(started.elapsed()));
             let end = left.map(|it| Instant::now() + it / (tests - number) as u32);
             let is_in_time = || (self.proceed)() && end.is_none_or(|end| Instant::now() < end);
-            let effort = Effort { share, is_in_time: &is_in_time, on_run: &on_run };
+            let on_long_search = &|sequences| {
+                let file = printable(&pending.path.to_string_lossy());
+                (self.say)(&format!(
+                    "searching {sequences} new sequences, because its run no longer fits: {file}"
+                ));
+            };
+            let effort = Effort { share, is_in_time: &is_in_time, on_run: &on_run, on_long_search };
             on_result(index, test.finished(&pending, &effort))?;
         }
         Ok(())

@@ -41,12 +41,8 @@ impl NightlyResult {
         let mut summary = Summary::new(self.headline());
         summary.add_tested(&coverage);
         if let Some(stage) = self.stage_named(Stage::CONFIGURATION) {
-            let has_faults = !coverage.scope().faults.is_empty();
-            let is_told =
-                |it: &&str| has_faults && (it.starts_with("faults ") || it.starts_with("copies "));
-            let parts: Vec<_> =
-                stage.did.split(", ").filter(|it| !is_told(it) || it.contains(';')).collect();
-            summary.fact("With", parts.join(", "));
+            summary.add_parameters(&stage.did, &coverage);
+            summary.detail(format!("configuration: {}", stage.did));
         }
         summary.fact("Ran", self.work_in_words());
         summary.add_open(&coverage, &self.not_covered());

@@ -1,7 +1,6 @@
 //! The result of a search: one structure for JSON files, the terminal and merging.
 
 use crate::report::coverage::{Coverage, coverage_nonsense, coverage_text};
-use crate::report::summary::ROOM;
 use crate::report::{Confidence, SearchVerdict, Summary, fixed_in_words};
 use highwater_base::sort;
 use highwater_base::text::{counted, shell_quoted, typed};
@@ -188,10 +187,9 @@ impl SearchResult {
         Some(Confidence::of(clean, seen, unseen))
     }
 
-    /// The parameters that all sequences share, without the `omitted` ones; may be empty.
-    fn parameters_in_words(&self, omitted: &[&str]) -> String {
+    /// The parameters that all sequences share; may be empty.
+    fn parameters_in_words(&self) -> String {
         let constants = self.options["configuration"].as_object().into_iter().flatten();
-        let constants = constants.filter(|(name, _)| !omitted.contains(&name.as_str()));
         let constants = constants.map(|(name, value)| {
             let value = value.as_str().map_or_else(|| value.to_string(), str::to_owned);
             format!("{} {value}", name.replace('_', " "))
@@ -206,7 +204,7 @@ impl SearchResult {
 
     /// The same on a line of its own.
     fn configuration_in_words(&self) -> String {
-        let parameters = self.parameters_in_words(&[]);
+        let parameters = self.parameters_in_words();
         if parameters.is_empty() { parameters } else { format!("configuration: {parameters}\n") }
     }
 
@@ -351,13 +349,10 @@ impl SearchResult {
         let scope = coverage.scope();
         let mut summary = Summary::new(self.headline() + &fixed_in_words(&self.options["fixed"]));
         summary.add_tested(&coverage);
-        let omitted = self.told_in_words(scope.faults.len());
         let lengths =
             if coverage.has_situations() { String::new() } else { self.lengths_in_words() };
-        summary.fact(
-            "With",
-            (self.parameters_in_words(omitted) + &lengths).trim_start_matches(", ").into(),
-        );
+        let parameters = self.parameters_in_words() + &lengths;
+        summary.add_parameters(parameters.trim_start_matches(", "), &coverage);
         summary.detail(format!(
             "{:.0} operations/s{}",
             self.timing_of("operations_per_second"),
@@ -375,17 +370,6 @@ impl SearchResult {
             summary.then(&self.next_step(!untested.is_empty(), scope.can_be_proved));
         }
         summary
-    }
-
-    /// The parameters that a summary omits, because it has this number of faults in words. The list of faults stays if it
-    /// has more, as one that has no effect, and if it fits a row.
-    fn told_in_words(&self, faults: usize) -> &'static [&'static str] {
-        let list = self.options["configuration"]["faults"].as_str().unwrap_or_default();
-        match faults {
-            0 => &[],
-            _ if list.split(',').count() > faults && list.len() < ROOM => &["copies"],
-            _ => &["faults", "copies"],
-        }
     }
 
     fn next_step(&self, has_untested: bool, can_be_proved: bool) -> String {

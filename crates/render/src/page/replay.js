@@ -111,7 +111,7 @@ function heightOfWords({ number, phase, words, answer }, { isNarrow, words: widt
   const free = isNarrow ? width - 14 : width - column - 24;
   // All digits have the same width, so only few words of a long run must be measured.
   const widthOf = (text) => measure(text.replace(/\d/g, '0'), '600 13px system-ui, sans-serif');
-  const lines = (text, most = isNarrow ? 5 : 3) => {
+  const lines = (text, most = isNarrow ? 9 : 3) => {
     // In a narrow column, the number is on the first line.
     let [count, used] = [1, isNarrow ? 24 : 0];
     for (const word of text.split(' ')) {

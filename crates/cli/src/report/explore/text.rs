@@ -137,7 +137,7 @@ impl<M: Checked> ExploreReport<'_, M> {
         let what = "audited for determinism and state identity";
         match self.audited() {
             Some(states) if states == self.explored.distinct() => {
-                summary.note(format!("{what}: every state"))
+                summary.note(format!("{what}: every state"));
             }
             Some(states) => summary.note(format!("{what}: {states} states, from every depth")),
             None => {}

@@ -23,11 +23,11 @@ const IDLE: &str = "Nodes that do nothing violate no invariant. Raise the bounds
 /// The most bounds that a screen lists of those that were cut short.
 const LISTED_MAX: usize = 3;
 
-impl<'r, M: Checked> ProofReport<'r, M> {
+impl<M: Checked> ProofReport<'_, M> {
     /// The result after this number of seconds.
     pub(crate) fn summary(&self, seconds: f64) -> Summary {
         let mut summary = Summary::new(self.conclusion());
-        let effort = format!("{} in {seconds:.1} s", self.effort());
+        let effort = format!("in {seconds:.1} s: {}", self.effort());
         if matches!(self.exit(), Exit::Violated | Exit::Nondeterministic) {
             summary.fact("Tested", effort);
             return summary;

@@ -60,7 +60,7 @@ fn row(row: &Row) -> String {
         .gap
         .reason
         .as_deref()
-        .map(|it| format!(" <span class=\"reason\">({})</span>", text(it)));
+        .map(|it| format!(" <span class=\"reason\">({})</span>", with_code(it)));
     // Without a remedy, the subject has the whole row.
     let (span, remedy) = match &row.gap.remedy {
         Some(remedy) if remedy.contains('`') => ("", format!("<td>{}</td>", with_code(remedy))),

@@ -1,6 +1,6 @@
 //! The parts of a summary that come from the coverage of searches.
 
-use super::{Label, Summary};
+use super::{Label, ROOM, Summary};
 use crate::report::Confidence;
 use crate::report::coverage::Coverage;
 use highwater_base::text::counted;
@@ -34,6 +34,21 @@ impl Summary {
         if !tested.is_empty() {
             self.detail(format!("tested: {}", tested.join(", ")));
         }
+    }
+
+    /// Adds a list such as `nodes 3, copies 2; a remark`. It omits what `Under` has said, and values that fit no row.
+    pub(in crate::report) fn add_parameters(&mut self, words: &str, coverage: &Coverage) {
+        let faults = coverage.scope().faults.len();
+        let is_news = |parameter: &&str| match parameter.split_once(' ') {
+            Some((_, value)) if value.split(' ').any(|it| it.len() >= ROOM) => false,
+            // A model may declare a fault that has nothing to hit.
+            Some(("faults", list)) => list.split(',').count() > faults,
+            Some(("copies", _)) => faults == 0,
+            _ => true,
+        };
+        let (list, remarks) = words.split_at(words.find("; ").unwrap_or(words.len()));
+        let list: Vec<_> = list.split(", ").filter(is_news).collect();
+        self.fact("With", list.join(", ") + remarks);
     }
 
     /// Adds all that the searches have left open. The invariants and claims that they have not tested come first.

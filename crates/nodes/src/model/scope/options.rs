@@ -13,7 +13,7 @@ fn never_varied<N: Node>(model: &Nodes<N>) -> Vec<String> {
     let varied = model.varied_parameters(&model.fixed);
     let mut options = varying::options::<N>();
     options.retain(|it| !model.fixed.contains(it.name()) && !varied.contains(&it.name()));
-    options.iter().map(|it| it.option()).collect()
+    options.iter().map(Parameter::option).collect()
 }
 
 /// Those with declared values, which an exploration leaves at their defaults.
