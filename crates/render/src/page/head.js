@@ -2,9 +2,12 @@
 
 /** Maximum number of characters of a headline in large type. */
 const LONGEST_HEADLINE = 150;
+/** A diagram of more steps gets room from the head. */
+const FEW_STEPS = 7;
 
 function drawHead(picture, go) {
   const [main] = picture.violations;
+  document.querySelector('.screen').classList.toggle('has-many-steps', picture.steps.length > FEW_STEPS);
   const name = picture.name || picture.file.split('/').at(-1);
   fill('name', main ? 'counterexample' : 'run', name && [' · ', named(name)]);
   fill(
