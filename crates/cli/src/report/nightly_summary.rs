@@ -48,10 +48,8 @@ impl NightlyResult {
         summary.add_open(&coverage, &self.not_covered());
         for stage in self.stages_that(Ending::Ran) {
             if let Some((_, part)) = stage.did.split_once(PARTLY) {
-                summary.gap(
-                    Label::LeftOut,
-                    Gap::new(format!("a part of {}", stage.name)).because(part),
-                );
+                // As a subject, this stays on a full screen.
+                summary.gap(Label::LeftOut, Gap::new(format!("a part of {} ({part})", stage.name)));
             }
         }
         let mut left_out = Vec::new();

@@ -46,7 +46,7 @@ pub(super) fn gap<N: Node>(model: &Nodes<N>, is_search: bool) -> Option<Gap> {
         return Some(gap.closed_by(call.replace("NAME", first)));
     }
     // This call does not show where it belongs.
-    Some(Gap::new("other values of options").closed_by(call).because(how_to_vary(model, &list)))
+    Some(gap.closed_by(call).because(how_to_vary(model, &list)))
 }
 
 fn how_to_vary<N: Node>(model: &Nodes<N>, options: &str) -> String {
