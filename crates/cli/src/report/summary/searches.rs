@@ -100,7 +100,7 @@ impl Summary {
         if strong.writes > 0 {
             let writes = counted(strong.writes, "accepted ALL_ISR write");
             self.note(format!(
-                "{writes} lost every copy, as when all replicas lose power. Only serving without them is a violation."
+                "{writes} lost every copy, as in a total power loss. Only serving without them is a violation."
             ));
             let sequences = counted(strong.sequences, "sequence");
             self.detail(format!(
