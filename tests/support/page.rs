@@ -98,8 +98,11 @@ fn commands(page: &str) -> Vec<(String, Vec<String>)> {
 /// Lines for comparison, without figures that depend on the machine's speed.
 fn comparable(text: &str) -> Vec<String> {
     let lines = text.lines().map(|line| {
+        if let Some((_, counts)) = line.strip_prefix("Tested").and_then(|it| it.split_once(" s: "))
+        {
+            return format!("Tested {counts}");
+        }
         let timed = line.split_once(" operations in ").map(|(before, _)| before);
-        let timed = timed.or_else(|| Some(line.strip_suffix(" s")?.rsplit_once(" in ")?.0));
         let timed = timed.or_else(|| line.starts_with("in ").then_some(""));
         timed.unwrap_or(line).trim_end().to_owned()
     });
