@@ -1,6 +1,6 @@
 //! A summary as Markdown, without its verdict.
 
-use super::Summary;
+use super::{Summary, remedy_as, with_code};
 use crate::report::markdown::{code, escaped};
 
 impl Summary {
@@ -12,22 +12,15 @@ impl Summary {
         }
         for row in &self.gaps {
             let remedy = match &row.gap.remedy {
-                Some(remedy) if remedy.contains('`') => format!(": {}", with_code(remedy)),
-                Some(remedy) => format!(": {}", code(remedy)),
+                Some(remedy) => format!(": {}", remedy_as(remedy, code, escaped)),
                 None => String::new(),
             };
             text += &format!("- **{}** {}{remedy}\n", row.heading(), escaped(&row.words()));
         }
         text.extend(self.notes.iter().map(|it| format!("- {}\n", escaped(it))));
         if !self.next.is_empty() {
-            text += &format!("- **Next** {}\n", with_code(&self.next));
+            text += &format!("- **Next** {}\n", with_code(&self.next, code, escaped));
         }
         text
     }
-}
-
-/// A sentence whose parts in backticks are code.
-fn with_code(sentence: &str) -> String {
-    let part = |(index, part)| if index % 2 == 1 { code(part) } else { escaped(part) };
-    sentence.split('`').enumerate().map(part).collect()
 }

@@ -156,6 +156,17 @@ impl Row {
     }
 }
 
+/// Renders a sentence whose parts in backticks are code.
+fn with_code(sentence: &str, code: fn(&str) -> String, text: fn(&str) -> String) -> String {
+    let part = |(index, part)| if index % 2 == 1 { code(part) } else { text(part) };
+    sentence.split('`').enumerate().map(part).collect()
+}
+
+/// Renders a remedy. One without backticks is all code.
+fn remedy_as(remedy: &str, code: fn(&str) -> String, text: fn(&str) -> String) -> String {
+    if remedy.contains('`') { with_code(remedy, code, text) } else { code(remedy) }
+}
+
 /// A list in which each item can be told from the next.
 fn joined(items: &[&str]) -> String {
     items.join(if items.iter().any(|it| it.contains(',')) { "; " } else { ", " })

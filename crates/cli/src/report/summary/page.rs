@@ -1,6 +1,6 @@
 //! A summary as the head of a page, in the design of a finding's.
 
-use super::{Row, Summary};
+use super::{Row, Summary, remedy_as, with_code};
 use highwater_base::text::harmless;
 use highwater_base::verdict::{CLEAN, VIOLATED};
 use highwater_render::{Cell, Survey, unstable};
@@ -37,7 +37,10 @@ impl Summary {
         html += "</dl>";
         html.extend(self.notes.iter().map(|it| format!("<p class=\"statement\">{}</p>", text(it))));
         if !self.next.is_empty() {
-            html += &format!("<p class=\"next-step\"><b>Next:</b> {}</p>", with_code(&self.next));
+            html += &format!(
+                "<p class=\"next-step\"><b>Next:</b> {}</p>",
+                with_code(&self.next, code, text)
+            );
         }
         html + "</div>"
     }
@@ -60,11 +63,10 @@ fn row(row: &Row) -> String {
         .gap
         .reason
         .as_deref()
-        .map(|it| format!(" <span class=\"reason\">({})</span>", with_code(it)));
+        .map(|it| format!(" <span class=\"reason\">({})</span>", with_code(it, code, text)));
     // Without a remedy, the subject has the whole row.
     let (span, remedy) = match &row.gap.remedy {
-        Some(remedy) if remedy.contains('`') => ("", format!("<td>{}</td>", with_code(remedy))),
-        Some(remedy) => ("", format!("<td><code>{}</code></td>", text(remedy))),
+        Some(remedy) => ("", format!("<td>{}</td>", remedy_as(remedy, code, text))),
         None => (" colspan=\"2\"", String::new()),
     };
     format!(
@@ -79,10 +81,6 @@ fn text(words: &str) -> String {
     highwater_render::escaped(&harmless(words))
 }
 
-/// A sentence whose parts in backticks are code.
-fn with_code(sentence: &str) -> String {
-    let part = |(index, part)| {
-        if index % 2 == 1 { format!("<code>{}</code>", text(part)) } else { text(part) }
-    };
-    sentence.split('`').enumerate().map(part).collect()
+fn code(words: &str) -> String {
+    format!("<code>{}</code>", text(words))
 }
