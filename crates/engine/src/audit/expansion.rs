@@ -172,7 +172,8 @@ impl<A: Audited> Space for A {
         level: &mut Vec<Option<Visited>>,
         words: &mut Words,
     ) -> Result<(), String> {
-        let (before, mut offered) = (typed(&*parent.node), Vec::with_capacity(USUAL_STEPS));
+        let before = typed(&*parent.node);
+        let mut offered = Vec::with_capacity(USUAL_STEPS);
         self.model().offer(A::state(before), &mut offered);
         for child in children {
             let operation = offered.get(child.choice as usize);
@@ -198,15 +199,19 @@ impl<A: Audited> Space for A {
         words: &mut Words,
     ) -> Result<Expansion, String> {
         let parent = typed(&*from.node);
-        let (model, before) = (self.model(), A::state(parent));
-        let (mut offered, mut steps, mut successors) =
-            (Vec::with_capacity(USUAL_STEPS), Vec::with_capacity(USUAL_STEPS), Vec::new());
+        let model = self.model();
+        let before = A::state(parent);
+        let mut offered = Vec::with_capacity(USUAL_STEPS);
+        let mut steps = Vec::with_capacity(USUAL_STEPS);
+        let mut successors = Vec::new();
         if caught(|| model.offer(before, &mut offered)).is_err() {
             offered.clear();
             steps.push((0, None));
         }
-        let (keeps, mut own, mut is_copied, mut is_limited) =
-            (scratch.is_none(), None, false, false);
+        let keeps = scratch.is_none();
+        let mut own = None;
+        let mut is_copied = false;
+        let mut is_limited = false;
         let copy = scratch.unwrap_or(&mut own);
         for (choice, operation) in offered.iter().enumerate() {
             if !self.allows(parent, operation) {
@@ -231,10 +236,12 @@ impl<A: Audited> Space for A {
                     {
                         return Err(changed_by_refusal(model, before, operation));
                     }
-                    (*copy, is_copied) = (Some(shared), true);
+                    *copy = Some(shared);
+                    is_copied = true;
                 }
                 Ok(Effect::Arrived(arrival)) => {
-                    let (identity, after) = (self.identity(node, words), A::state(node));
+                    let identity = self.identity(node, words);
+                    let after = A::state(node);
                     // An exploration drops a successor that is equal to its parent.
                     if identity != from.identity
                         && after.equals(before) == Some(true)

@@ -37,7 +37,8 @@ fn first_flaw(space: &dyn Space, batch: &Batch) -> Option<String> {
 type Level = Vec<Option<Visited>>;
 
 fn run(space: &dyn Space, batch: &Batch) -> Result<(), String> {
-    let (mut words, mut scratch) = (Words::default(), None);
+    let mut words = Words::default();
+    let mut scratch = None;
     let mut merges = Merges::new(space, batch.budget);
     // Each copy has initial states of its own: clones of a `HashMap` would all have the same order.
     let mut copies: Vec<Level> = Vec::new();

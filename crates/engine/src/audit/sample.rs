@@ -94,7 +94,8 @@ impl<'s> Sample<'s> {
     /// pseudo-random position.
     pub fn window(&self, level: usize, batch: usize) -> Range<usize> {
         let width = self.widths[level];
-        let (windows, batch) = (self.windows_of(width), batch as u64);
+        let windows = self.windows_of(width);
+        let batch = batch as u64;
         if batch >= windows {
             return 0..0;
         }
@@ -102,7 +103,8 @@ impl<'s> Sample<'s> {
             (u128::from(all) * u128::from(number) / u128::from(windows)) as u64
         };
         let length = |all: u64| part(all, batch + 1) - part(all, batch);
-        let (states, span) = (length(self.states_of(width)).min(length(width)), length(width));
+        let states = length(self.states_of(width)).min(length(width));
+        let span = length(width);
         let offset = Dice::new(level as u64, batch).below((span - states + 1) as u32);
         let start = (part(width, batch) + u64::from(offset)) as usize;
         start..start + states as usize

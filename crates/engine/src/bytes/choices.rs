@@ -54,7 +54,8 @@ impl<M: Model> Codec<M> for Choices {
             return Err("the model has no initial state".into());
         }
         let mut state = initial.swap_remove(start);
-        let (mut offered, mut operations) = (Vec::new(), Vec::new());
+        let mut offered = Vec::new();
+        let mut operations = Vec::new();
         while operations.len() < OPERATIONS_MAX {
             offered.clear();
             model.offer(&state, &mut offered);

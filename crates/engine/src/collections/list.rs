@@ -216,7 +216,8 @@ impl<T: Hash, const N: usize> List<T, N> {
             return false;
         }
         // The length comes first.
-        let (mut before, mut bits) = (u64::from(self.length), 8 + 8 * u32::from(self.length));
+        let mut before = u64::from(self.length);
+        let mut bits = 8 + 8 * u32::from(self.length);
         for items in &bytes.as_chunks().0[..N.min(SMALL).div_ceil(8)] {
             let items = u64::from_le_bytes(*items);
             let word = before | items << 8;
@@ -225,7 +226,8 @@ impl<T: Hash, const N: usize> List<T, N> {
                 return true;
             }
             hasher.write_u64(word);
-            (before, bits) = (items >> 56, bits - u64::BITS);
+            before = items >> 56;
+            bits = bits - u64::BITS;
         }
         hasher.write_u64(before);
         true

@@ -320,14 +320,17 @@ mod tests {
     #[test]
     fn a_map_behaves_like_a_btree_map() {
         let mut dice = Dice::new(1, 1);
-        let (mut map, mut standard) = (Map::<u8, u32, 7>::new(), BTreeMap::new());
-        let (mut before, mut standard_before) = (map, standard.clone());
+        let mut map = Map::<u8, u32, 7>::new();
+        let mut standard = BTreeMap::new();
+        let mut before = map;
+        let mut standard_before = standard.clone();
         for value in 0..10_000 {
             let key = dice.below(7) as u8;
             match dice.below(5) {
                 0 | 1 => assert_eq!(map.remove(&key), standard.remove(&key)),
                 2 if key == 0 => {
-                    (before, standard_before) = (map, standard.clone());
+                    before = map;
+                    standard_before = standard.clone();
                     map.retain(|key, value| (u32::from(*key) + *value) % 2 == 0);
                     standard.retain(|key, value| (u32::from(*key) + *value) % 2 == 0);
                 }

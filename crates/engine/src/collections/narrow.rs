@@ -37,7 +37,8 @@ impl<'h, H: Hasher> Narrow<'h, H> {
     fn flush(&mut self) {
         if self.bits > 0 {
             self.hasher.write_u64(self.word);
-            (self.word, self.bits) = (0, 0);
+            self.word = 0;
+            self.bits = 0;
         }
     }
 
@@ -54,7 +55,8 @@ pub(super) fn byte(item: &impl Hash) -> Option<u8> {
     let mut is_more = IsCalled(false);
     let mut narrow = Narrow::new(&mut is_more);
     item.hash(&mut narrow);
-    let (number, bits) = (narrow.word, narrow.bits);
+    let number = narrow.word;
+    let bits = narrow.bits;
     (bits == 8 && !is_more.0).then_some(number as u8)
 }
 

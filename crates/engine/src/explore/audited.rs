@@ -110,7 +110,8 @@ impl<M: Checked> Audited for Explorable<'_, M> {
 
 /// Those of the `reachability` properties that were satisfied.
 pub(super) fn satisfied(reachability: Selection, findings: &Findings) -> Selection {
-    let (mut satisfied, mut left) = (0, reachability.bits());
+    let mut satisfied = 0;
+    let mut left = reachability.bits();
     while left != 0 {
         let property = left.trailing_zeros();
         satisfied |= u64::from(findings.tested[property as usize] > 0) << property;

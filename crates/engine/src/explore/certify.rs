@@ -30,7 +30,8 @@ pub fn certify<M: Checked>(
     proceed: impl Fn() -> bool,
     on_progress: impl FnMut(Progress),
 ) -> Certificate<M> {
-    let (operations, property) = (&scenario.operations, failure.property());
+    let operations = &scenario.operations;
+    let property = failure.property();
     let depth_max = operations.len().saturating_sub(1).min(limits.depth_max);
     let exploration = Exploration {
         model: &scenario.model,

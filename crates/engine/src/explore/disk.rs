@@ -60,7 +60,8 @@ impl Disk {
         let digest = origin.digest();
         let disk_tree = DiskTree::create(folder.join("ways"), digest)?;
         let runs = Runs::open(folder, Kind { bits, digest }, &[])?;
-        let (folder, initial) = (folder.to_owned(), initial.to_owned());
+        let folder = folder.to_owned();
+        let initial = initial.to_owned();
         Ok((Self { folder, digest, runs, share, spilled: 0, initial }, disk_tree))
     }
 
@@ -94,7 +95,9 @@ impl Disk {
     /// Saves the last level as complete, with `notes`.
     pub(super) fn save(&mut self, disk_tree: &mut DiskTree, notes: String) -> Result<()> {
         let Self { ref runs, share, spilled, .. } = *self;
-        let (levels, disk_tree, runs) = (disk_tree.levels(), disk_tree.save()?, runs.named());
+        let levels = disk_tree.levels();
+        let disk_tree = disk_tree.save()?;
+        let runs = runs.named();
         let initial = self.initial.clone();
         let progress = Progress { levels, disk_tree, runs, share, spilled, notes, initial };
         progress.write(&self.folder, self.digest)?;
@@ -110,7 +113,8 @@ mod tests {
     #[test]
     fn runs_may_hold_more_states_than_were_counted_but_not_fewer() {
         for (spilled, opens) in [(0, true), (1, true), (2, false)] {
-            let (folder, origin) = (tempfile::tempdir().unwrap(), Origin::new(().into()));
+            let folder = tempfile::tempdir().unwrap();
+            let origin = Origin::new(().into());
             let (mut disk, mut tree) =
                 Disk::create(folder.path(), &origin, 64, (0, 1), "1").unwrap();
             let mut table = Table::new(64);

@@ -46,7 +46,8 @@ impl EdgeBlock {
             children[usize::from(step.parent)] += 1;
         }
         let choices: Vec<_> = steps.iter().map(|step| step.choice).collect();
-        let (children, choices) = (Numbers::of(&children), Numbers::of(&choices));
+        let children = Numbers::of(&children);
+        let choices = Numbers::of(&choices);
         Self { parent: parents.start, first: 0, children, choices }
     }
 

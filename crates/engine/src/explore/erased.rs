@@ -156,7 +156,8 @@ impl<'e, M: Checked> TypedModel<'e, M> {
         let mut choices = path.iter().copied().map(usize::from);
         let start = choices.next().unwrap_or_default();
         let mut node = self.roots[start].clone();
-        let (mut offered, mut operations) = (Vec::new(), Vec::new());
+        let mut offered = Vec::new();
+        let mut operations = Vec::new();
         let mut findings = Findings::default();
         for choice in choices {
             // The last operation is not applied, because the model may panic.
@@ -189,12 +190,15 @@ impl<M: Checked> ErasedModel for TypedModel<'_, M> {
     }
 
     fn begin(&self) -> InitialLevel {
-        let (mut level, mut hits, mut counts) = (Vec::new(), Vec::new(), self.no_counts());
+        let mut level = Vec::new();
+        let mut hits = Vec::new();
+        let mut counts = self.no_counts();
         counts.generated = self.roots.len() as u64;
         counts.count_checks(&self.findings);
         // States beyond the maximum are not visited, so the verdict cannot be clean.
         counts.halted += u64::from(self.roots.len() > CHOICES_MAX);
-        let (mut words, mut known) = (Words::default(), HashSet::new());
+        let mut words = Words::default();
+        let mut known = HashSet::new();
         let model = self.space.model;
         for (root, choice) in self.roots.iter().take(CHOICES_MAX).zip(0..) {
             let fingerprint = self.space.fingerprint(root, &mut words);

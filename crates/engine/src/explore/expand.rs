@@ -165,7 +165,8 @@ impl<M: Checked> LevelExpander<'_, '_, M> {
         recent.clear();
         let mut cursor = piece.cursor();
         // Findings on the path were counted when its states were first reached.
-        let (mut known, mut findings) = (Findings::default(), Findings::default());
+        let mut known = Findings::default();
+        let mut findings = Findings::default();
         for (index, parent) in piece.states.clone().zip(0..) {
             stop::check();
             if self.may_stop && stop::is_requested() {
@@ -174,7 +175,8 @@ impl<M: Checked> LevelExpander<'_, '_, M> {
             }
             for level in cursor.advance()..self.depth {
                 let (before, after) = path.split_at_mut(level);
-                let (next, choice) = (&mut after[0], usize::from(cursor.path[level]));
+                let next = &mut after[0];
+                let choice = usize::from(cursor.path[level]);
                 if let Some(parent) = before.last() {
                     next.clone_from(parent);
                     let operation = &offered[level - 1][choice];
@@ -194,7 +196,8 @@ impl<M: Checked> LevelExpander<'_, '_, M> {
                 }
             }
             let (path, scratch) = path.split_at_mut(self.depth);
-            let (node, next) = (&path[path.len() - 1], &mut scratch[0]);
+            let node = &path[path.len() - 1];
+            let next = &mut scratch[0];
             if index % LOOKED_UP_AGAIN == 0 || self.looks_up_all {
                 expanded.steps.push(Step { parent, choice: NO_CHOICE });
                 expanded.reached.push(self.space.fingerprint(node, words));
@@ -340,7 +343,8 @@ impl<M: Checked> LevelExpander<'_, '_, M> {
         expanded: &mut Expanded,
     ) {
         next.clone_from(node);
-        let (model, Node { state, ghost, .. }) = (self.space.model, next);
+        let model = self.space.model;
+        let Node { state, ghost, .. } = next;
         let mut halted = model.settle(state, ghost, findings);
         // The identity of a ghost does not say which properties it has stopped checking.
         let checks_all = !self.keep_going && findings.violations.is_empty();

@@ -58,7 +58,8 @@ impl<M: Checked> Exploration<'_, M> {
         proceed: &dyn Fn() -> bool,
         on_progress: &mut dyn FnMut(Progress),
     ) -> Result<Explored<M>, Trouble> {
-        let (typed, expander) = (TypedModel::of(self), self.model.expander(self));
+        let typed = TypedModel::of(self);
+        let expander = self.model.expander(self);
         let plan = Plan::of(self, &typed, &*expander);
         // Shortens the lifetime to that of the plan.
         let workers = workers.map(|workers| -> &mut dyn Team { workers });

@@ -141,9 +141,11 @@ impl Frontier<'_> {
         proceed: &dyn Fn() -> bool,
         on_progress: &mut dyn FnMut(Progress),
     ) -> Result<Option<Extent>> {
-        let (level, number) = (self.level, self.tree.len_of(self.level));
+        let level = self.level;
+        let number = self.tree.len_of(self.level);
         let piece = piece_of(number);
-        let (least, mut length) = (piece * PIECES, piece * self.pieces);
+        let least = piece * PIECES;
+        let mut length = piece * self.pieces;
         let mut ahead: Option<Vec<Expanded>> = None;
         let is_shared = self.workers.size > 1;
         while self.expanded < number {
@@ -170,7 +172,8 @@ impl Frontier<'_> {
                 Outcome::Done => {}
                 Outcome::Stopped(extent) => return Ok(Some(extent)),
                 Outcome::TooLong => {
-                    (length, ahead) = (least, None);
+                    length = least;
+                    ahead = None;
                     continue;
                 }
             }

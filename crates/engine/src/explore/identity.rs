@@ -49,7 +49,9 @@ impl Identity {
             parameters.push((one.name(), value, may_be_missing));
         }
         let rules = model.own_rules().iter().map(Rule::name).collect();
-        let (name, title, without) = (model.name(), model.title(), rules_off(model));
+        let name = model.name();
+        let title = model.title();
+        let without = rules_off(model);
         Self::of(format, Described { name, title, parameters, rules, without }, bounds, others)
     }
 

@@ -80,14 +80,16 @@ impl Numbers {
                 if child < end {
                     break;
                 }
-                (parent, before) = (parent + SUMMED, end);
+                parent = parent + SUMMED;
+                before = end;
             }
             while parent < self.len {
                 let end = before + usize::from(self.get(parent));
                 if child < end {
                     return Some(parent);
                 }
-                (parent, before) = (parent + 1, end);
+                parent = parent + 1;
+                before = end;
             }
             None
         })

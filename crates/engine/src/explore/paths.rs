@@ -87,7 +87,8 @@ impl Paths {
 
     /// The paths to the children of these states.
     pub(super) fn extended(&self, edges: &EdgeBlock) -> Self {
-        let (mut cursor, mut next) = (self.cursor(), Self::new(edges.first, self.depth + 1));
+        let mut cursor = self.cursor();
+        let mut next = Self::new(edges.first, self.depth + 1);
         let (mut path, mut changed) = (vec![NO_CHOICE; next.depth], 0);
         for parent in 0..self.states.len() {
             changed = changed.min(cursor.advance());

@@ -40,14 +40,16 @@ impl Recent {
 
     /// Moves the waiting successors to `steps` and `reached`, in order. Drops those that were met recently.
     pub(super) fn flush(&mut self, steps: &mut Vec<Step>, reached: &mut Vec<Fingerprint>) {
-        let (slots, waiting) = (&mut self.slots[..1 << SLOT_BITS], &mut self.waiting[..]);
+        let slots = &mut self.slots[..1 << SLOT_BITS];
+        let waiting = &mut self.waiting[..];
         // Unlike `retain`, this loop has no branch that depends on a fingerprint.
         let mut kept = 0;
         for place in 0..waiting.len() {
             let (step, fingerprint) = waiting[place];
             let slot = &mut slots[fingerprint.part_after(SLOT_BITS)];
             let (old, new) = (slot.words(), fingerprint.words());
-            (*slot, waiting[kept]) = (fingerprint, (step, fingerprint));
+            *slot = fingerprint;
+            waiting[kept] = (step, fingerprint);
             kept += usize::from((old.0 ^ new.0) | (old.1 ^ new.1) != 0);
         }
         steps.extend(waiting[..kept].iter().map(|successor| successor.0));
@@ -70,7 +72,8 @@ mod tests {
                 recent
                     .waiting
                     .extend([7, 8].map(|parent| (Step { parent, choice: 0 }, fingerprint)));
-                let (mut steps, mut reached) = (Vec::new(), Vec::new());
+                let mut steps = Vec::new();
+                let mut reached = Vec::new();
                 recent.flush(&mut steps, &mut reached);
                 assert_eq!((steps[0].parent, reached), (7, vec![fingerprint]));
             }

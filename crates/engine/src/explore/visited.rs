@@ -50,7 +50,8 @@ impl Visited {
         workers: &WorkerGroup<'_>,
         lists: &[Vec<Fingerprint>],
     ) -> Result<Vec<Vec<bool>>> {
-        let (size, bits) = (workers.size, self.table.bits());
+        let size = workers.size;
+        let bits = self.table.bits();
         if size == 1 {
             return Ok(self.store(lists, &vec![0; lists.len()]));
         }
@@ -75,7 +76,8 @@ impl Visited {
 
     /// Inserts lists of this worker's fingerprints, which `senders` have sent. Returns for each whether it is new.
     fn store(&mut self, lists: &[Vec<Fingerprint>], senders: &[usize]) -> Vec<Vec<bool>> {
-        let (answers, bits) = (self.table.insert_in_order(lists), self.table.bits());
+        let answers = self.table.insert_in_order(lists);
+        let bits = self.table.bits();
         if self.is_spilled() {
             let waiting = parallel::map(lists.len(), |number| {
                 let new: Vec<_> = new_of(&lists[number], &answers[number]).collect();

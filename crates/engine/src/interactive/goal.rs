@@ -38,7 +38,8 @@ impl Goal {
                 COMPARISONS.iter().find_map(|(sign, all)| Some((part.split_once(sign)?, *all)));
             let Some(((name, number), orderings)) = comparison else {
                 let words = part.strip_prefix("not ");
-                let (words, is_expected) = (words.unwrap_or(part), words.is_none());
+                let is_expected = words.is_none();
+                let words = words.unwrap_or(part);
                 return Ok(Condition::Contains { words: spaced(words), is_expected });
             };
             match number.trim().parse() {

@@ -36,7 +36,8 @@ pub fn offers<M: Checked>(
         return Err(why.into());
     }
     let model = &offering_all(&scenario.model);
-    let (known, before) = (run.failures().len(), run.fingerprint());
+    let known = run.failures().len();
+    let before = run.fingerprint();
     let offered: Vec<_> = caught(|| model.operations(run.state()).into_iter().collect())?;
     let offer = |operation: &M::Operation| {
         let mut next = run.clone();

@@ -194,7 +194,8 @@ impl CycleBuilder<'_> {
     /// Satisfies each condition, and returns to the first state. A weak condition is also satisfied by visiting a state
     /// in which it is disabled.
     fn round(mut self, Asked { weak, strong }: Asked) -> Vec<Step> {
-        let (graph, entry) = (self.graph, self.at);
+        let graph = self.graph;
+        let entry = self.at;
         let disabled = |state: u32| weak & !graph.enabled(state);
         let mut left = (weak | strong) & !disabled(entry);
         while left != 0 {

@@ -40,7 +40,9 @@ impl Kept {
 
     /// The result of a promise without a lasso to show.
     pub(super) fn without_lasso(promise: &'static str, verdict: &'static str) -> Self {
-        let (stem, cycle, scenario) = (Vec::new(), Vec::new(), String::new());
+        let stem = Vec::new();
+        let cycle = Vec::new();
+        let scenario = String::new();
         Self { promise: promise.into(), verdict: verdict.into(), stem, cycle, scenario }
     }
 

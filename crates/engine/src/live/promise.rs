@@ -124,7 +124,8 @@ pub(super) fn condition_bits<M: Liveness>(model: &M, state: &M::State) -> u64 {
             "liveness properties can cover at most 32 objects in total"
         );
     };
-    let (mut bits, mut place) = (0, 0);
+    let mut bits = 0;
+    let mut place = 0;
     for promise in M::PROMISES {
         for object in 0..promise.objects() {
             let (first, then) = promise.evaluate(model, state, object);
@@ -152,7 +153,8 @@ pub(super) const fn step_bit<M: Liveness>(promise: usize) -> u64 {
 
 /// Whether any promise is about steps.
 pub(super) const fn has_step_property<M: Liveness>() -> bool {
-    let (mut number, mut has_one) = (0, false);
+    let mut number = 0;
+    let mut has_one = false;
     while number < M::PROMISES.len() {
         has_one |= matches!(M::PROMISES[number].kind, Kind::EventuallyEveryStep(_));
         number += 1;
@@ -162,7 +164,8 @@ pub(super) const fn has_step_property<M: Liveness>() -> bool {
 
 /// The index of a promise's first object among the objects of all promises.
 pub(super) const fn first_object<M: Liveness>(promise: usize) -> usize {
-    let (mut place, mut number) = (0, 0);
+    let mut place = 0;
+    let mut number = 0;
     while number < promise {
         place += M::PROMISES[number].objects();
         number += 1;

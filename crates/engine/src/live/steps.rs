@@ -61,7 +61,8 @@ impl<M: Liveness> Steps<'_, M> {
         used: &Used,
         steps: &mut Vec<StepRecord>,
     ) -> Result<(), String> {
-        let (mut words, mut unchanged) = (Words::default(), None);
+        let mut words = Words::default();
+        let mut unchanged = None;
         for (operation, place) in self.model.operations(state).into_iter().zip(0..) {
             if !self.bounds.allow(M::class(&operation), used) {
                 continue;

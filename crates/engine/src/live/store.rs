@@ -77,7 +77,8 @@ impl<'m, M: Model> StateStore<'m, M> {
     /// Keeps these states, so that paths need not be followed from the start, which takes time that is quadratic in
     /// the depth. All later states must be reached through them.
     pub fn anchor_at(&mut self, states: Range<usize>) {
-        let (first, mut path) = (states.start as u32, PathCache::default());
+        let first = states.start as u32;
+        let mut path = PathCache::default();
         self.anchor = (first, states.map(|one| self.rebuild(one as u32, &mut path)).collect());
     }
 
@@ -129,7 +130,8 @@ impl<'m, M: Model> StateStore<'m, M> {
                     (self.model.start(place).expect(NOT_REPEATABLE), Used::default())
                 }),
                 Some(node) => {
-                    let (mut state, mut used) = (node.state.clone(), node.used);
+                    let mut state = node.state.clone();
+                    let mut used = node.used;
                     let offered = self.model.operations(&node.state).into_iter().nth(place);
                     let operation = offered.expect(NOT_REPEATABLE);
                     if !self.model.apply(&mut state, &operation).is_refused() {

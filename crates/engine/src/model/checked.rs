@@ -307,7 +307,8 @@ pub trait Checked: Model {
         operations: &[Self::Operation],
         index: u64,
     ) -> Vec<Self::Operation> {
-        let (model, mut dice) = (self.offering_like(operations), Dice::new(1, index));
+        let model = self.offering_like(operations);
+        let mut dice = Dice::new(1, index);
         let next = &mut |state: &Self::State| nearby::any_possible(&model, state, &mut dice);
         nearby::run_near(self, (start, operations), &mut Dice::new(0, index), next)
     }

@@ -90,7 +90,8 @@ pub fn without<M: Model>(model: &M, name: &str) -> Result<M, BadParameter> {
 /// # Errors
 /// The model has no such rule, or no variant in which it is enabled.
 pub fn with_rule<M: Model>(model: &M, name: &str) -> Result<M, BadParameter> {
-    let (rules, title) = (model.own_rules(), model.title());
+    let rules = model.own_rules();
+    let title = model.title();
     let Some(rule) = rules.iter().find(|rule| rule.name() == name) else {
         if name == KNOWN_BUGS && rules.iter().any(Rule::is_workaround) {
             let mut workarounds = rules.iter().filter(|it| it.is_workaround());

@@ -50,7 +50,8 @@ impl<M> Rule<M> {
         is_on: impl Fn(&M) -> Option<bool> + Send + Sync + 'static,
         switch_off: impl Fn(&mut M) + Send + Sync + 'static,
     ) -> Self {
-        let (is_on, switch_off) = (Box::new(is_on), Box::new(switch_off));
+        let is_on = Box::new(is_on);
+        let switch_off = Box::new(switch_off);
         Self {
             name,
             statement,

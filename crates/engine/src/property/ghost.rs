@@ -53,7 +53,8 @@ impl<M: Model, L> Clone for PropertyGhost<M, L> {
 
     #[inline]
     fn clone_from(&mut self, other: &Self) {
-        (self.active, self.due) = (other.active, other.due);
+        self.active = other.active;
+        self.due = other.due;
         if !(self.monitors.is_empty() && other.monitors.is_empty()) {
             self.monitors = other.clone().monitors;
         }
@@ -69,7 +70,8 @@ impl<M: Model, L: Listed<M>> PropertyGhost<M, L> {
     /// Whether some property checks steps, so that the state before each must be kept.
     #[doc(hidden)]
     pub const LOOKS_AT_STEPS: bool = {
-        let (mut number, mut looks) = (0, false);
+        let mut number = 0;
+        let mut looks = false;
         while number < L::LIST.len() {
             looks |= matches!(L::LIST[number].check, Check::Transition(_) | Check::Monitor(_));
             number += 1;
@@ -79,7 +81,8 @@ impl<M: Model, L: Listed<M>> PropertyGhost<M, L> {
 
     /// Whether some property depends on the past.
     const LOOKS_BACK: bool = {
-        let (mut number, mut looks) = (0, false);
+        let mut number = 0;
+        let mut looks = false;
         while number < L::LIST.len() {
             looks |= L::LIST[number].past.is_some();
             number += 1;

@@ -27,7 +27,8 @@ impl<M: Checked> Run<'_, M> {
         if let Some((mut state, mut ghost)) = buffers.0.take() {
             state.clone_from(&self.state);
             ghost.clone_from(&self.ghost);
-            (self.state, self.ghost) = (state, ghost);
+            self.state = state;
+            self.ghost = ghost;
         }
         self
     }

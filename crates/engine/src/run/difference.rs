@@ -16,7 +16,8 @@ pub fn difference_of_runs<M: Checked>(scenario: &Scenario<M>, tries: usize) -> O
 }
 
 fn compare<M: Checked>(scenario: &Scenario<M>) -> Option<String> {
-    let (model, new) = (&scenario.model, || caught(|| Run::of(scenario, scenario.model.usual())));
+    let model = &scenario.model;
+    let new = || caught(|| Run::of(scenario, scenario.model.usual()));
     let mut runs = [new().ok()?, new().ok()?];
     let mut location = "at the start".to_owned();
     for (number, operation) in (1..).zip(scenario.operations.iter().map(Some).chain([None])) {

@@ -54,7 +54,8 @@ pub fn remedies<M: Checked>(scenario: &Scenario<M>, failure: &Failure) -> Vec<Re
         }));
     }
     if found.is_empty() {
-        let (mut model, mut rules) = (corrected, Vec::new());
+        let mut model = corrected;
+        let mut rules = Vec::new();
         for rule in &lacking {
             let without = less(model.clone(), rule);
             if case.is_prevented(&without, 0) {

@@ -51,7 +51,8 @@ pub(super) fn of_a_namesake<M: Checked>(model: &M, file: &Value) -> Option<Strin
     let parameters = unknown(parameters.map(String::as_str), &known);
     let known: Vec<_> = model.own_rules().iter().map(Rule::name).collect();
     let rules = unknown(list("without").iter().filter_map(Value::as_str), &known);
-    let (all, mut reader) = (list("operations"), model.clone());
+    let all = list("operations");
+    let mut reader = model.clone();
     let unreadable: Vec<_> = all.iter().filter(|it| reader.read_operation(it).is_err()).collect();
     let operations = unknown(unreadable.iter().filter_map(|it| kind_of(it)), model.facts().kinds);
     let has_other_configuration = !parameters.is_empty() || !rules.is_empty();

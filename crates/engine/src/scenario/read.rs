@@ -172,7 +172,8 @@ fn resolve<M: Checked>(mut model: M, mut fields: Fields) -> Result<ScenarioFile<
         let reason = format!("the model {} has no initial state number {start}", model.name());
         return Err((fields.path("start"), reason));
     }
-    let (operations, path) = (fields.list("operations")?, fields.path("operations"));
+    let operations = fields.list("operations")?;
+    let path = fields.path("operations");
     let operations =
         operations.ok_or_else(|| (Path::default(), format!("missing field \"{path}\"")))?;
     let read = |(index, json): (usize, &Value)| {
@@ -352,7 +353,8 @@ fn expectation_of(
         Some(other) => Err((path.clone().then(name), format!("{other} is not a string"))),
     };
     let verdict = text("verdict")?;
-    let (name, phase) = (text("invariant")?, text("phase")?);
+    let name = text("invariant")?;
+    let phase = text("phase")?;
     let operation = expected.remove("operation").filter(|operation| !operation.is_null());
     refuse_more(&expected, &path, "verdict, invariant, operation, phase")?;
     let at = |field: &str, reason: String| Err((path.clone().then(field), reason));

@@ -176,7 +176,8 @@ impl Job {
     /// Compiled once for all sources of a model.
     #[inline(never)]
     fn run_drawn<M: Checked>(&self, draw: &Draw<'_, M>, range: Range<u64>) -> Batch {
-        let (mut runner, mut operations) = (Runner::new(self), Vec::new());
+        let mut runner = Runner::new(self);
+        let mut operations = Vec::new();
         for sequence in watch::sequences(range) {
             match runner.check_drawn(sequence, draw(sequence, operations)) {
                 Some(buffer) => operations = buffer,
@@ -272,7 +273,8 @@ impl<M: Checked> Runner<M> {
         recorder.begin(sequence, job.selection);
         let mut run = Run::new(model, start, job.selection).within(buffer);
         run.watch_for_panics(is_careful);
-        let (kinds, mut operations) = (M::Operation::kinds().len(), 0);
+        let kinds = M::Operation::kinds().len();
+        let mut operations = 0;
         // Any step may be the last, so a violation is noted before the next.
         let mut noted = 0;
         let mut note_new = |failures: &[Failure]| {

@@ -265,11 +265,13 @@ impl<S> Campaign<'_, S> {
         // A small generation has small batches, to keep the threads busy.
         let size =
             ((source.generation_end(range.start) - range.start) / 64).clamp(4, BATCH_SEQUENCES);
-        let (end, size) = (range.end, if source.is_slow() { 1 } else { size });
+        let end = range.end;
+        let size = if source.is_slow() { 1 } else { size };
         let starts: Vec<u64> = range.step_by(size as usize).collect();
         let batch_of = |start: u64| start..end.min(start.saturating_add(size));
         // Batches begin in order, so little is lost at a time limit, and a slow search ends at its first violation.
-        let (next, last) = (AtomicUsize::new(0), AtomicUsize::new(usize::MAX));
+        let next = AtomicUsize::new(0);
+        let last = AtomicUsize::new(usize::MAX);
         let batches: Vec<_> = starts.iter().map(|_| OnceLock::new()).collect();
         parallel::map(starts.len(), |_| {
             let number = next.fetch_add(1, Relaxed);

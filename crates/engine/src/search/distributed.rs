@@ -87,8 +87,9 @@ impl WireRound {
 
     fn round<M: Checked>(self, properties: &[PropertyId]) -> Round {
         let mut tally = Tally::new::<M>();
-        (tally.sequences, tally.operations, tally.halted) =
-            (self.sequences, self.operations, self.halted);
+        tally.sequences = self.sequences;
+        tally.operations = self.operations;
+        tally.halted = self.halted;
         tally.counted = vec![0; self.counts[4].len()];
         let own = [
             tally.tested.as_mut_slice(),
@@ -132,7 +133,8 @@ impl WireGroup {
         };
         let candidates = self.candidates.into_iter();
         let candidates = candidates.map(|(operation, sequence)| Candidate { operation, sequence });
-        let (count, first_sequence) = (self.count, self.first_sequence);
+        let count = self.count;
+        let first_sequence = self.first_sequence;
         (target, Group { count, first_sequence, candidates: candidates.collect() })
     }
 }

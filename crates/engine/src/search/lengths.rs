@@ -55,7 +55,8 @@ fn steps_needed<M: Checked>(
     mut shorter: u32,
 ) -> u32 {
     // The earliest step at which each state was reached.
-    let (mut earliest, mut needed) = (HashMap::new(), 0);
+    let mut earliest = HashMap::new();
+    let mut needed = 0;
     for (length, runs) in TRIALS {
         let source = source(length..=length);
         let trials = Progress::watch(u64::MAX, None, &|run| drop(source.trial(run)), |progress| {
@@ -84,9 +85,11 @@ struct Tiers<M: Model>(Vec<Box<dyn Source<M> + Send>>);
 impl<M: Model> Tiers<M> {
     /// The first sequences are of the longest kind, so that even the shortest search has tried it.
     fn of(&self, index: u64) -> &dyn Source<M> {
-        let (mut group, mut tier) = (index / GROUP, 0);
+        let mut group = index / GROUP;
+        let mut tier = 0;
         while group.is_multiple_of(RARER) && tier + 1 < self.0.len() {
-            (group, tier) = (group / RARER, tier + 1);
+            group = group / RARER;
+            tier = tier + 1;
         }
         &*self.0[tier]
     }
@@ -109,7 +112,8 @@ impl<M: Model> Source<M> for Tiers<M> {
     where
         M: Checked,
     {
-        let (mut all, mut start) = (Batch::new::<M>(), range.start);
+        let mut all = Batch::new::<M>();
+        let mut start = range.start;
         while start < range.end {
             let end = range.end.min(start.saturating_add(GROUP - start % GROUP));
             let batch = self.of(start).run(job, start..end);

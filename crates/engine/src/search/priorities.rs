@@ -83,7 +83,8 @@ impl Priorities {
 
     /// Starts a walk with changes at these steps; `None` for independent random choices.
     pub(super) fn renew(&mut self, changes: Option<Vec<u32>>) {
-        (self.changes, self.is_new) = (changes, true);
+        self.changes = changes;
+        self.is_new = true;
         self.known.iter_mut().for_each(|one| one.wait = FORGOTTEN);
     }
 
@@ -145,7 +146,8 @@ impl Priorities {
         weight: impl Fn(&O) -> u32,
     ) {
         self.offered.clear();
-        (self.has_duplicates, self.are_offered_known) = (false, true);
+        self.has_duplicates = false;
+        self.are_offered_known = true;
         self.lists += 1;
         // Operations are mostly offered in the order of `known`, so the entry after the previous match is tried first.
         let mut next = 0;

@@ -78,13 +78,16 @@ impl Queue {
     #[inline(always)]
     pub(super) fn push(&mut self, wait: u64, index: usize) {
         let bucket = bucket(wait, self.fine_bits);
-        let (filled, first) = (&mut self.filled[bucket / 64], &mut self.first[bucket]);
+        let filled = &mut self.filled[bucket / 64];
+        let first = &mut self.first[bucket];
         let is_filled = *filled >> (bucket % 64) & 1 == 1;
         *filled |= 1 << (bucket % 64);
         self.lowest = self.lowest.min(bucket / 64);
-        let (mut before, mut next) = (END, if is_filled { *first } else { END });
+        let mut before = END;
+        let mut next = if is_filled { *first } else { END };
         while next != END && (self.links[next as usize].0, next) < (wait, index as u32) {
-            (before, next) = (next, self.links[next as usize].1);
+            before = next;
+            next = self.links[next as usize].1;
         }
         self.links[index] = (wait, next);
         if before == END {
@@ -120,7 +123,8 @@ impl Queue {
             self.lowest += 1;
         }
         let buckets = self.filled.get(self.lowest).copied().unwrap_or_default();
-        (self.next, self.turn) = (END, (self.lowest, buckets));
+        self.next = END;
+        self.turn = (self.lowest, buckets);
     }
 
     /// Returns the next index, which stays in the queue.
@@ -131,12 +135,14 @@ impl Queue {
     /// Calls `attempt` with the next indices, until it returns something. They stay in the queue.
     #[inline]
     pub(super) fn find<T>(&mut self, mut attempt: impl FnMut(usize) -> Option<T>) -> Option<T> {
-        let (mut next, (mut word, mut buckets)) = (self.next, self.turn);
+        let mut next = self.next;
+        let (mut word, mut buckets) = self.turn;
         loop {
             // `END` is beyond all places.
             while let Some(&(_, after)) = self.links.get(next as usize) {
                 if let Some(found) = attempt(next as usize) {
-                    (self.next, self.turn) = (after, (word, buckets));
+                    self.next = after;
+                    self.turn = (word, buckets);
                     return Some(found);
                 }
                 next = after;
@@ -170,7 +176,8 @@ mod tests {
     /// Some indices are removed after their turn, and added again with another time.
     #[test]
     fn indices_are_ordered_by_waiting_time() {
-        let (mut queue, mut dice) = (Queue::default(), Dice::new(4, 0));
+        let mut queue = Queue::default();
+        let mut dice = Dice::new(4, 0);
         for count in [0, 1, 10, 500, 20_000, 30] {
             queue.clear(count);
             let scale = dice.below(31);

@@ -64,7 +64,8 @@ impl<M: Model> Walk<M> {
         &self,
         mut dice: Dice,
     ) -> impl FnMut(&[M::Operation]) -> Option<M::Operation> {
-        let (mut known, mut priorities) = (OperationIndex::default(), Priorities::default());
+        let mut known = OperationIndex::default();
+        let mut priorities = Priorities::default();
         let mut steps = 0..dice.within(&self.operations);
         priorities.draw(steps.end, &mut dice);
         move |possible| {
@@ -108,7 +109,9 @@ impl<'w, M: Model> Walker<'w, M> {
             Choice::Anew => buffers.priorities.renew(None),
             Choice::ByPriority => buffers.priorities.draw(length, &mut dice),
         }
-        let (steps, is_in_step, has_refused) = (0..length, false, false);
+        let steps = 0..length;
+        let is_in_step = false;
+        let has_refused = false;
         Self { walk, buffers, dice, start, steps, is_in_step, has_refused, tried: 0, trail: None }
     }
 
@@ -133,7 +136,8 @@ impl<'w, M: Model> Walker<'w, M> {
         let Self { walk: Walk { model, .. }, dice, has_refused, tried, trail, .. } = self;
         let Buffers { offered, priorities, .. } = self.buffers;
         let before = M::REFUSAL_CHANGES_STATE.then(|| state.clone());
-        let (offered, skips_refusals) = (offered.as_slice(), *has_refused);
+        let offered = offered.as_slice();
+        let skips_refusals = *has_refused;
         let outcome = priorities.find(dice, |index| {
             *tried = index;
             let outcome = match trail {
@@ -251,7 +255,8 @@ impl<M: Model> Source<M> for Walk<M> {
             return job.run(&Walks { walk: self, buffers: Mutex::default() }, range);
         }
         // Each operation is applied once: the walk is checked while it is drawn.
-        let (mut runner, mut buffers) = (Runner::new(job), None);
+        let mut runner = Runner::new(job);
+        let mut buffers = None;
         for sequence in watch::sequences(range) {
             let walked = caught(|| {
                 let buffers = buffers.get_or_insert_with(|| Buffers::new(&self.model));

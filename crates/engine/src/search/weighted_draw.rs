@@ -71,7 +71,8 @@ impl WeightedDraw {
                 drawn += 1;
             }
         }
-        let (weight, mut group) = (sums[0][drawn], drawn);
+        let weight = sums[0][drawn];
+        let mut group = drawn;
         for sums in sums {
             sums[group] -= weight;
             group /= GROUP_SIZE;

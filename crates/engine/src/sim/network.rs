@@ -220,7 +220,8 @@ mod tests {
     #[test]
     fn a_cut_link_loses_messages_when_sent_and_when_due() {
         let [a, b] = [NodeId::new(0), NodeId::new(1)];
-        let (mut network, mut seen) = (Network::new(2), Seen::default());
+        let mut network = Network::new(2);
+        let mut seen = Seen::default();
         assert!(network.send(a, b, 'x', || 'x', &mut seen));
         network.partition(a, b, &mut seen);
         assert!(!network.send(b, a, 'y', || 'y', &mut seen));

@@ -234,7 +234,8 @@ impl<I: Debug, O: PartialEq + Debug> History<I, O> {
         look: impl FnOnce(&T) -> R,
         replay: impl Fn(&mut Option<T>, &I) -> O,
     ) -> Option<R> {
-        let (last, object) = (self.last.as_ref()?.number, self.object(replay));
+        let last = self.last.as_ref()?.number;
+        let object = self.object(replay);
         let seen = object.value.downcast_ref().and_then(Option::as_ref).map(look);
         keep(last, object);
         seen

@@ -73,7 +73,8 @@ fn execute<S: System>(system: &mut Option<S>, input: &InputOf<S>) -> OutputOf<S>
         Input::Start(config, seed) => *system = Some(S::start(config, (*seed).into())),
         Input::Apply(operation) => system.iter_mut().for_each(|system| system.apply(operation)),
     }
-    let (system, mut possible) = (system.as_ref().expect("the first input starts it"), Vec::new());
+    let system = system.as_ref().expect("the first input starts it");
+    let mut possible = Vec::new();
     system.operations(&mut possible);
     Output { observation: system.observe(), possible }
 }

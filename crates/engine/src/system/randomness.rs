@@ -63,7 +63,8 @@ impl SeededThread {
 
     /// Runs `work` on the thread, and waits for it.
     pub(super) fn run<T>(&self, work: impl FnOnce() -> T) -> Result<T, Panic> {
-        let (mut work, mut result) = (Some(work), None);
+        let mut work = Some(work);
+        let mut result = None;
         let call: *mut (dyn FnMut() + '_) = &mut || result = work.take().map(held);
         // SAFETY: Only the lifetime changes. This function returns after the call has ended, or its thread has.
         #[allow(clippy::transmute_ptr_to_ptr, reason = "a cast must not extend the lifetime")]

@@ -123,7 +123,8 @@ impl Progress {
 
     /// Runs a batch that begins with sequence `first`, on this thread and without trails. `None` if it is cut off.
     pub(crate) fn batch<T>(&self, first: u64, run: impl FnOnce() -> T) -> Option<T> {
-        let (_batch, started) = (Batch::begin(self, first), Instant::now());
+        let _batch = Batch::begin(self, first);
+        let started = Instant::now();
         let result = stop::attempt_with_overtime(run);
         if let (None, Some(sightings)) = (&result, &self.sightings)
             && stop::failure().is_none()
@@ -136,7 +137,8 @@ impl Progress {
 
     /// Looks at all threads, and returns one that has stood still for a quarter of the limit, with its beats.
     fn stalled(&self) -> Option<(Arc<Slot>, u64)> {
-        let (mut running, suspicious) = (lock(&self.running), step_limit().0 / 4 + 1);
+        let mut running = lock(&self.running);
+        let suspicious = step_limit().0 / 4 + 1;
         for Running { slot, beats, seconds } in &mut *running {
             let before = std::mem::replace(beats, slot.beats.load(Relaxed));
             *seconds = if before == *beats && !slot.is_in_step() { *seconds + 1 } else { 0 };

@@ -163,7 +163,8 @@ impl Drop for Watch {
 }
 
 fn new_slot() -> Arc<Slot> {
-    let (slot, mut slots) = (Arc::default(), lock(&SLOTS));
+    let slot = Arc::default();
+    let mut slots = lock(&SLOTS);
     slots.retain(|slot| slot.strong_count() > 0);
     slots.push(Arc::downgrade(&slot));
     slot

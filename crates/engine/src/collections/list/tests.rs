@@ -5,8 +5,10 @@ use highwater_base::dice::Dice;
 #[test]
 fn a_list_behaves_like_a_vec() {
     let mut dice = Dice::new(1, 1);
-    let (mut list, mut standard) = (List::<u8, 9>::new(), Vec::new());
-    let (mut before, mut standard_before) = (list, standard.clone());
+    let mut list = List::<u8, 9>::new();
+    let mut standard = Vec::new();
+    let mut before = list;
+    let mut standard_before = standard.clone();
     for item in 0..10_000 {
         let item = item as u8;
         match dice.below(6) {
@@ -16,7 +18,8 @@ fn a_list_behaves_like_a_vec() {
                 assert_eq!(list.remove(place), standard.remove(place));
             }
             2 if item < 20 => {
-                (before, standard_before) = (list, standard.clone());
+                before = list;
+                standard_before = standard.clone();
                 list.truncate(3);
                 standard.truncate(3);
             }

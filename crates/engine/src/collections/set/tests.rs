@@ -5,15 +5,18 @@ use std::collections::BTreeSet;
 #[test]
 fn a_set_behaves_like_a_btree_set() {
     let mut dice = Dice::new(1, 1);
-    let (mut set, mut standard) = (Set::<u8>::new(), BTreeSet::new());
-    let (mut before, mut standard_before) = (set, standard.clone());
+    let mut set = Set::<u8>::new();
+    let mut standard = BTreeSet::new();
+    let mut before = set;
+    let mut standard_before = standard.clone();
     for _ in 0..10_000 {
         let item = dice.below(64) as u8;
         match dice.below(4) {
             0 => assert_eq!(set.remove(&item), standard.remove(&item)),
             1 => assert_eq!(set.pop_first(), standard.pop_first()),
             2 if item == 0 => {
-                (before, standard_before) = (set, standard.clone());
+                before = set;
+                standard_before = standard.clone();
                 set.retain(|one| one % 3 == 0);
                 standard.retain(|one| one % 3 == 0);
             }

@@ -30,7 +30,8 @@ impl<N: Default + Serialize + DeserializeOwned> Journal<N> {
     /// Starts in the folder of a checkpoint, or resumes its content.
     pub(crate) fn open(checkpoint: &Checkpoint, identity: &Identity) -> Result<Self> {
         let origin = checkpoint.open(identity)?;
-        let (folder, digest) = (checkpoint.folder().to_owned(), origin.digest());
+        let folder = checkpoint.folder().to_owned();
+        let digest = origin.digest();
         let progress: Progress<N> = saved::load(&folder, digest)?.unwrap_or_default();
         let path = folder.join("graph");
         let file = match progress.blocks.last() {

@@ -94,7 +94,8 @@ impl Runs {
     ) -> Result<Vec<Marks>> {
         let of_part = |part| {
             let mut marks = table.no_marks(part);
-            let (mut content, mut fingerprints) = (Vec::new(), Vec::new());
+            let mut content = Vec::new();
+            let mut fingerprints = Vec::new();
             for Run { sorted, .. } in &self.runs {
                 for (piece, next) in sorted.pieces_of(part) {
                     if wanted.is_none_or(|wanted| wanted.any_in(piece.first, next)) {
@@ -212,7 +213,8 @@ mod tests {
             let folder = tempfile::tempdir().unwrap();
             let kind = Kind { bits, digest: 3 };
             let mut runs = Runs::open(folder.path(), kind, &[]).unwrap();
-            let (mut dice, mut known) = (Dice::new(4, 0), BTreeSet::new());
+            let mut dice = Dice::new(4, 0);
+            let mut known = BTreeSet::new();
             for round in 0..70 {
                 let mut table = Table::new(bits);
                 // Some are on disk already.

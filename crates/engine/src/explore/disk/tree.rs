@@ -70,21 +70,25 @@ impl DiskTree {
     /// Opens the tree up to the level whose index is in the block `last`.
     pub(in crate::explore) fn open(path: PathBuf, digest: u64, last: Block) -> Result<Self> {
         let file = BlockFile::open(path, digest, last)?;
-        let (mut levels, mut after) = (Vec::new(), Vec::new());
-        let (mut content, mut next) = (Vec::new(), Some(last));
+        let mut levels = Vec::new();
+        let mut after = Vec::new();
+        let mut content = Vec::new();
+        let mut next = Some(last);
         while let Some(block) = next {
             file.read(block, &mut content)?;
             let Index { before, states, choices, children } =
                 serde_json::from_slice(&content).map_err(|_| file.damaged())?;
             levels.push(Stored { states, choices, children: after });
-            (after, next) = (children, before);
+            after = children;
+            next = before;
         }
         levels.reverse();
         Ok(Self::of(file, levels, Some(last)))
     }
 
     fn of(file: BlockFile, levels: Vec<Stored>, saved: Option<Block>) -> Self {
-        let (choices, children) = (Vec::new(), Vec::new());
+        let choices = Vec::new();
+        let children = Vec::new();
         let bytes = levels.iter().rev().skip(2).map(Stored::bytes).sum();
         Self { file, levels, bytes, saved, choices, children, all_children: 0 }
     }
@@ -179,7 +183,8 @@ impl DiskTree {
             edges.extend(together.iter().map(edge));
         }
         let Some(above) = level.checked_sub(1) else { return Ok(edges) };
-        let (blocks, mut done) = (&self.levels[above].children, 0);
+        let blocks = &self.levels[above].children;
+        let mut done = 0;
         while let Some(&first) = states.get(done) {
             let number = blocks.partition_point(|one| one.before <= first as u64) - 1;
             let children = self.read(above, number, blocks[number].block)?;

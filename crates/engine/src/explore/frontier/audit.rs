@@ -42,7 +42,8 @@ impl Frontier<'_> {
     /// Audits this number of levels. Workers and threads share the batches. Returns false if time has run out.
     fn audit(&mut self, levels: usize) -> Result<bool> {
         let mut has_ended = true;
-        let (expander, renamings) = (self.plan.expander, self.plan.renamings);
+        let expander = self.plan.expander;
+        let renamings = self.plan.renamings;
         let widths: Vec<_> = (0..levels).map(|level| self.tree.len_of(level) as u64).collect();
         let sample = Sample::of(&widths, self.counts.generated);
         for first in (0..sample.batches()).step_by(self.pieces) {

@@ -35,7 +35,8 @@ impl Frontier<'_> {
     ) -> Result<Explored<M>> {
         let levels = (0..self.tree.levels()).map(|level| self.tree.len_of(level) as u64);
         assert_eq!(levels.clone().sum::<u64>(), self.distinct, "each state is in one level");
-        let (nearest, bits) = (self.visited.nearest(&self.workers)?, self.plan.fingerprint_bits);
+        let nearest = self.visited.nearest(&self.workers)?;
+        let bits = self.plan.fingerprint_bits;
         Ok(Explored {
             extent,
             is_reduced: model.exploration.reduction.is_some(),

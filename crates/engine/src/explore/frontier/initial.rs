@@ -97,7 +97,8 @@ impl<'e> Frontier<'e> {
     /// Resumes the exploration in a folder, or begins a new one there. Returns whether it was resumed. `initial` is the
     /// fingerprint of the first initial state.
     fn resume_in(&mut self, folder: &Path, origin: &Origin, initial: &str) -> Result<bool> {
-        let (bits, share) = (self.plan.fingerprint_bits, (self.workers.index, self.workers.size));
+        let bits = self.plan.fingerprint_bits;
+        let share = (self.workers.index, self.workers.size);
         // If the folder of any worker is from another build, all workers check whether the model has changed.
         let is_same_program = self.workers.agree(origin.is_of_this_program())?;
         if !is_same_program {
@@ -107,10 +108,12 @@ impl<'e> Frontier<'e> {
         let Some((disk, disk_tree, notes)) = Disk::open(folder, origin, bits, share, initial)?
         else {
             let (disk, disk_tree) = Disk::create(folder, origin, bits, share, initial)?;
-            (self.visited.disk, self.tree) = (Some(disk), Tree::Disk(disk_tree));
+            self.visited.disk = Some(disk);
+            self.tree = Tree::Disk(disk_tree);
             return Ok(false);
         };
-        (self.visited.disk, self.tree) = (Some(disk), Tree::Disk(disk_tree));
+        self.visited.disk = Some(disk);
+        self.tree = Tree::Disk(disk_tree);
         if self.tree.levels() > 1 {
             // The violations of the initial states are among the saved ones.
             self.of_states.clear();

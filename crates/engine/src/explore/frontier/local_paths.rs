@@ -53,7 +53,8 @@ impl LocalPaths {
         piece: usize,
     ) -> Result<Vec<Paths>> {
         let number_of = |state: usize| (state - states.start) / piece;
-        let (mut cuts, pieces) = (Vec::new(), states.len().div_ceil(piece));
+        let mut cuts = Vec::new();
+        let pieces = states.len().div_ceil(piece);
         for block in self.level.iter().take_while(|block| block.states.start < states.end) {
             let shared = block.states.start.max(states.start)..block.states.end.min(states.end);
             if !shared.is_empty() {

@@ -140,7 +140,8 @@ impl<'e> Frontier<'e> {
 
     /// The path from an initial state to a violation. All workers must ask together.
     pub(super) fn path_to(&self, place: Position) -> Result<Vec<Choice>> {
-        let (mut path, mut state) = (Vec::from_iter(place.choice), place.state);
+        let mut path = Vec::from_iter(place.choice);
+        let mut state = place.state;
         for level in (0..=place.level).rev() {
             let edge = self.edges_to(level, &[state])?[0];
             path.push(edge.choice);

@@ -52,12 +52,14 @@ impl Frontier<'_> {
                 CheckpointError::changed(folder, reason)
             }
         };
-        (self.counts, self.places) = (notes.counts, notes.violations);
+        self.counts = notes.counts;
+        self.places = notes.violations;
         // The fingerprints of the first states are on disk; only later states are rebuilt.
         let on_disk = self.visited.disk.as_ref().map_or(0, |disk| disk.spilled);
         for level in 0..self.tree.levels() {
             self.move_anchor(level)?;
-            let (states, length) = (self.tree.len_of(level), self.pieces * PIECE);
+            let states = self.tree.len_of(level);
+            let length = self.pieces * PIECE;
             let first = on_disk.saturating_sub(self.distinct).min(states as u64) as usize;
             self.distinct += first as u64;
             for start in (first..states).step_by(length) {

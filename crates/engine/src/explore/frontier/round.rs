@@ -86,7 +86,8 @@ impl Frontier<'_> {
         pieces: &mut [Expanded],
         proceed: &dyn Fn() -> bool,
     ) -> (Summary, [Vec<Hit>; 2]) {
-        let (mut hits, mut counts) = ([Vec::new(), Vec::new()], self.plan.erased.no_counts());
+        let mut hits = [Vec::new(), Vec::new()];
+        let mut counts = self.plan.erased.no_counts();
         let mut unsound = None;
         for piece in &mut *pieces {
             note(&mut hits[0], piece.of_states.drain(..));

@@ -18,7 +18,8 @@ impl Frontier<'_> {
     pub(super) fn sample(&mut self) -> Result<Option<String>> {
         let expanded = self.tree.levels() - 1;
         let states = (0..expanded).map(|level| self.tree.len_of(level)).sum::<usize>();
-        let (mut reached, mut difference) = (Vec::new(), None);
+        let mut reached = Vec::new();
+        let mut difference = None;
         for start in (0..states).step_by(states.div_ceil(SAMPLES).max(SAMPLE)) {
             let (level, states) = self.range_from(start);
             for piece in self.job(level, states, PIECE, Task::Expand)?.run(false) {

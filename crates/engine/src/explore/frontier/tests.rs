@@ -12,7 +12,8 @@ fn the_table_respects_the_memory_limit() {
         Exploration { limits, ..Exploration::of(&Counter) }
     };
     let unlimited = exploration(usize::MAX);
-    let (typed, expander) = (TypedModel::of(&unlimited), Counter.expander(&unlimited));
+    let typed = TypedModel::of(&unlimited);
+    let expander = Counter.expander(&unlimited);
     let frontier = |memory_max| {
         let plan = Plan::of(&exploration(memory_max), &typed, &*expander);
         Frontier::new(plan, None, None).unwrap()

@@ -19,7 +19,8 @@ pub(in crate::explore) fn audit<M: Checked>(
 ) -> Option<String> {
     // Renamed states count as different here.
     let space = Space { symmetries: &[], ..*space };
-    let (model, selection) = (space.model, reduction.selection);
+    let model = space.model;
+    let selection = reduction.selection;
     let roots = Node::initial(model, selection, &mut Findings::default());
     if roots.is_empty() {
         return None;
@@ -69,7 +70,8 @@ impl<'w, M: Checked> RandomWalk<'w, M> {
         node: Node<M>,
         findings: &Findings,
     ) -> Self {
-        let (all, reachability) = (reduction.universe.len(), space.model.must_be_seen());
+        let all = reduction.universe.len();
+        let reachability = space.model.must_be_seen();
         Self {
             space,
             reduction,
@@ -126,7 +128,8 @@ impl<'w, M: Checked> RandomWalk<'w, M> {
 
     /// Applies an operation; `None` if it is refused.
     fn after(&self, node: &Node<M>, operation: &M::Operation) -> Option<After<M>> {
-        let (mut node, mut findings) = (node.clone(), Findings::default());
+        let mut node = node.clone();
+        let mut findings = Findings::default();
         let outcome = self.space.apply(&mut node, operation, &mut findings);
         let seen = satisfied(self.reachability, &findings);
         let violates = !findings.violations.is_empty();

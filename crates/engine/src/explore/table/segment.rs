@@ -234,14 +234,16 @@ impl<N: Number> Segment<N> {
     /// Inserts a fingerprint at its place and moves the following ones; fails if one would be too far from home.
     fn put(&mut self, place: Address<N>) -> bool {
         let beyond = self.step << DISTANCE_BITS;
-        let (mut slot, mut moved) = (place.slot, place.number);
+        let mut slot = place.slot;
+        let mut moved = place.number;
         while moved < beyond {
             let there = self.get(slot);
             self.set(slot, moved);
             if there == N::from(0) {
                 return true;
             }
-            (slot, moved) = (slot + 1, there + self.step);
+            slot = slot + 1;
+            moved = there + self.step;
         }
         // Undo: move all of them back.
         for slot in (place.slot..slot).rev() {

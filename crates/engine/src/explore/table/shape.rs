@@ -61,7 +61,8 @@ impl Shape {
     #[inline]
     pub(super) fn home(&self, word: u64) -> (usize, u64) {
         let Self { size: Size { parts, doublings }, bits, begins, .. } = self;
-        let (stretch, rest) = (word >> (64 - doublings), word << doublings);
+        let stretch = word >> (64 - doublings);
+        let rest = word << doublings;
         let part = ((u128::from(rest) * u128::from(*parts)) >> 64) as usize;
         let home = stretch * parts + part as u64;
         (home as usize, (rest >> (64 - bits)) - begins[part & 15])

@@ -15,7 +15,8 @@ fn all(table: &Table) -> Vec<Fingerprint> {
 fn a_table_behaves_like_a_set() {
     for bits in [48, 55, 64, 65, 96, 128] {
         let mut dice = Dice::new(1, 0);
-        let (mut table, mut set) = (Table::new(bits), BTreeSet::new());
+        let mut table = Table::new(bits);
+        let mut set = BTreeSet::new();
         for number in 0..30_000 {
             // Some come twice, some have neighbours, and some share their high word.
             let high = match number % 4 {
@@ -40,7 +41,8 @@ fn a_table_behaves_like_a_set() {
 #[test]
 fn inserting_many_returns_each_new_fingerprint_once() {
     let mut dice = Dice::new(2, 0);
-    let (mut table, mut known) = (Table::new(64), BTreeSet::new());
+    let mut table = Table::new(64);
+    let mut known = BTreeSet::new();
     for round in 0..20 {
         let draw = |dice: &mut Dice| (random(dice) % 5_000).wrapping_mul(0x9e37_79b9_7f4a_7c15);
         let items: Vec<_> = (0..3_000)
@@ -87,7 +89,8 @@ fn the_first_of_equal_fingerprints_is_new_on_any_number_of_threads() {
     for (threads, bits) in [(1, 48), (3, 64), (70, 80), (70, 128)] {
         let pool = rayon::ThreadPoolBuilder::new().num_threads(threads).build().unwrap();
         let mut dice = Dice::new(4, 0);
-        let (mut table, mut known) = (Table::new(bits), BTreeSet::new());
+        let mut table = Table::new(bits);
+        let mut known = BTreeSet::new();
         for length in [0, 5, 900, 20_000, 1, 20_000, 40] {
             if length == 1 {
                 table.refine();

@@ -10,7 +10,8 @@ fn listed(blocks: &[Paths]) -> Vec<Path> {
     for block in blocks {
         let mut cursor = block.cursor();
         for _ in block.states.clone() {
-            let (before, changed) = (cursor.path.clone(), cursor.advance());
+            let before = cursor.path.clone();
+            let changed = cursor.advance();
             assert_eq!(before[..changed], cursor.path[..changed]);
             assert_ne!(before[changed], cursor.path[changed]);
             all.push(cursor.path.clone());
@@ -29,7 +30,8 @@ fn grow(
     let (mut next, mut next_blocks) = (Vec::new(), Vec::new());
     trees.iter_mut().for_each(Tree::begin);
     for block in blocks {
-        let (first, mut steps) = (next.len(), Vec::new());
+        let first = next.len();
+        let mut steps = Vec::new();
         for (path, parent) in paths[block.states.clone()].iter().zip(0..) {
             let numbers: &[u16] = if path.len() == 1 { &[500] } else { &[0, 0, 1, 2, 3] };
             for choice in 0..if path.is_empty() { 2 } else { dice.pick(numbers) } {
@@ -57,17 +59,20 @@ fn grow(
 fn memory_disk_and_blocks_have_the_same_paths() {
     let folder = tempfile::tempdir().unwrap();
     for seed in 0..4 {
-        let (mut dice, file) = (Dice::new(seed, 0), folder.path().join(format!("ways-{seed}")));
+        let mut dice = Dice::new(seed, 0);
+        let file = folder.path().join(format!("ways-{seed}"));
         let disk_tree = DiskTree::create(file, 1).unwrap();
         let mut trees = [Tree::Memory(Vec::new(), 0), Tree::Disk(disk_tree)];
-        let (mut paths, mut blocks) = (vec![Vec::new()], vec![Paths::root()]);
+        let mut paths = vec![Vec::new()];
+        let mut blocks = vec![Paths::root()];
         for level in 0..16 {
             // With 100, some operations do not fit into a byte.
             let factor = [1, 100][seed as usize % 2];
             (paths, blocks) = grow(&mut trees, (&paths, &blocks), &mut dice, factor);
             assert_eq!(listed(&blocks), paths);
             let pieces = (0..paths.len()).step_by(700).map(|start| {
-                let (mut joined, piece) = (Paths::new(start, level + 1), start..start + 700);
+                let mut joined = Paths::new(start, level + 1);
+                let piece = start..start + 700;
                 let parts = blocks.iter().map(|block| block.cut(&piece));
                 parts.filter(|part| !part.states.is_empty()).for_each(|part| joined.append(&part));
                 joined
@@ -88,7 +93,8 @@ fn memory_disk_and_blocks_have_the_same_paths() {
 /// A worker has a few states of a level with more than 2^32.
 #[test]
 fn the_number_of_a_state_is_not_limited_to_32_bits() {
-    let (parent, first) = (5 << 32, 7 << 32);
+    let parent = 5 << 32;
+    let first = 7 << 32;
     let mut edges = EdgeBlock::of(parent..parent + 2, &[Step { parent: 1, choice: 3 }]);
     edges.first = first;
     let mut block = Paths::new(parent, 1);

@@ -197,7 +197,8 @@ impl<N> Every<N> {
         all: &mut Vec<O>,
         make: impl Fn(&mut Self) -> Result<O, <Self as Supply>::Error>,
     ) {
-        (self.known, self.supplied) = (0, 0);
+        self.known = 0;
+        self.supplied = 0;
         while let Ok(operation) = make(self) {
             all.push(operation);
             if !self.advance() {

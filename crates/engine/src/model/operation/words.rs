@@ -35,7 +35,8 @@ fn filled(kind: &str, template: &str, fields: &[(&str, String)]) -> String {
         let fields = fields.iter().map(|(field, value)| format!(", {field} {value}"));
         return format!("{kind}{}", fields.collect::<String>()).replace('_', " ");
     }
-    let (mut words, mut rest) = (String::new(), template);
+    let mut words = String::new();
+    let mut rest = template;
     while let Some(place) = rest.find(['{', '}']) {
         words.push_str(&rest[..place]);
         let brace = &rest[place..=place];

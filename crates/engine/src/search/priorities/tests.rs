@@ -115,15 +115,18 @@ fn weight(&one: &u8) -> u32 {
 /// Includes operations that are refused, offered twice, absent for a while, or known from an earlier walk.
 #[test]
 fn choices_agree_with_a_linear_scan() {
-    let (mut turns, mut repetitions) = (0, 0);
+    let mut turns = 0;
+    let mut repetitions = 0;
     let mut priorities = Priorities::default();
-    let (mut before, mut known) = (Vec::new(), OperationIndex::default());
+    let mut before = Vec::new();
+    let mut known = OperationIndex::default();
     for seed in 0..1_000 {
         let mut dice = Dice::new(seed, 1);
         let changes: Vec<_> = (0..dice.below(4)).map(|_| dice.below(12)).collect();
         let mut linear_scan = LinearScan { known: Vec::new(), changes: changes.clone() };
         priorities.renew(Some(changes));
-        let (mut offers, mut dice_there) = (dice.clone(), Dice::new(seed, 2));
+        let mut offers = dice.clone();
+        let mut dice_there = Dice::new(seed, 2);
         let mut dice_here = dice_there.clone();
         for step in 0..12 {
             let mut offered: Vec<_> =
@@ -146,7 +149,8 @@ fn choices_agree_with_a_linear_scan() {
                         linear_scan.known.retain(|(known, _)| *known != offered[index]);
                     }
                 }
-                (is_change, turns) = (false, turns + 1);
+                is_change = false;
+                turns = turns + 1;
             }
             before = offered;
         }
@@ -185,7 +189,8 @@ operations! {
 fn offers_are_compared_once_a_step() {
     let offered: Vec<_> = (0..500).map(|number| Step::Send { message: Compared(number) }).collect();
     let mut priorities = changing(Some(Vec::new()));
-    let (dice, mut known) = (&mut Dice::new(0, 0), OperationIndex::default());
+    let dice = &mut Dice::new(0, 0);
+    let mut known = OperationIndex::default();
     for step in 0..40 {
         priorities.begin(step, &offered, &mut known, false, |_| 1, dice);
         let turns = std::iter::from_fn(|| priorities.find(dice, Some));

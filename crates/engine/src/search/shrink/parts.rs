@@ -12,7 +12,8 @@ pub(super) fn run<M: Checked, J: Judge<M>>(
     let mut has_changed = false;
     for part in (0..case.scenario.model.parts()).rev() {
         let Scenario { model, start, operations } = &case.scenario;
-        let (start, fewer) = (*start, model.without_part(operations, part));
+        let start = *start;
+        let fewer = model.without_part(operations, part);
         has_changed |= fewer.is_some_and(|(model, operations)| {
             shrinker.improve(case, &Scenario { model, start, operations })
         });

@@ -70,12 +70,15 @@ impl Seen {
     }
 
     fn unseen_within(&self, sequences: u64, deviations: f64) -> Option<Unseen> {
-        let (run, sequences) = (sequences as f64, self.independent(sequences));
+        let run = sequences as f64;
+        let sequences = self.independent(sequences);
         if sequences == 0 || self.behaviours().is_none() {
             return None;
         }
         let rare = self.rare();
-        let (alone, shared, all) = (rare.alone as f64, rare.shared as f64, sequences as f64);
+        let alone = rare.alone as f64;
+        let shared = rare.shared as f64;
+        let all = sequences as f64;
         let (from, to) = ends(alone, shared, deviations);
         // The relative decrease of the estimate for a small relative increase of sequences. This ratio is assumed to be
         // constant.

@@ -37,7 +37,8 @@ impl Pairs {
         if *sighting >= OFTEN {
             return;
         }
-        let (known, one) = (*sighting & LAST, (sequence - self.first) as u16 & LAST);
+        let known = *sighting & LAST;
+        let one = (sequence - self.first) as u16 & LAST;
         *sighting = match *sighting {
             0 => {
                 self.shown.push(pair);
@@ -77,7 +78,9 @@ mod tests {
 
     #[test]
     fn batched_pairs_equal_pairs_recorded_singly() {
-        let (mut pairs, mut seen, mut all) = (Pairs::default(), Seen::default(), Seen::default());
+        let mut pairs = Pairs::default();
+        let mut seen = Seen::default();
+        let mut all = Seen::default();
         for sequence in 5_000..5_600_u64 {
             // Some pairs occur in all sequences, others in a few or in one; some occur twice in a sequence.
             for last in [1, 1, sequence % 100, sequence / 7 % 128, sequence * sequence % 128] {

@@ -52,7 +52,8 @@ impl Recorder {
     #[inline]
     pub fn begin(&mut self, sequence: u64, checked: Selection) {
         self.sequence = sequence;
-        (self.reached, self.untested) = (0, checked.bits());
+        self.reached = 0;
+        self.untested = checked.bits();
         (self.last, self.before) = (START, [0; 2]);
         self.steps.clear();
     }
@@ -73,7 +74,8 @@ impl Recorder {
     #[cold]
     #[inline(never)]
     fn note(&mut self, branches: u64, tested: &[u64; PROPERTIES_MAX]) {
-        let (mut premises, mut untested) = (0, self.untested);
+        let mut premises = 0;
+        let mut untested = self.untested;
         while untested != 0 {
             let property = untested.trailing_zeros();
             premises |= u64::from(tested[property as usize] > 0) << property;
@@ -133,7 +135,8 @@ mod tests {
 
     /// The behaviours of a run that reaches these branches, and tests property 3 from the second step on.
     fn shown(steps: &[u64]) -> Seen {
-        let (mut recorder, mut seen) = (Recorder::default(), Seen::default());
+        let mut recorder = Recorder::default();
+        let mut seen = Seen::default();
         recorder.begin(7, Selection::from_bits(0b1000));
         let mut tested = [0; PROPERTIES_MAX];
         for &branches in steps {

@@ -139,7 +139,8 @@ impl Seen {
     }
 
     pub(super) fn rare(&self) -> Rare {
-        let (mut alone, mut pairs) = (Vec::new(), Vec::new());
+        let mut alone = Vec::new();
+        let mut pairs = Vec::new();
         for (_, sighting) in &self.behaviours {
             match *sighting {
                 Sighting::Once(one) => alone.push(one),
