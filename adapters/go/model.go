@@ -148,7 +148,7 @@ const (
 	SurvivingOneWayFaults   Claim = "surviving-one-way-faults"   // also while a follower can only send, or only receive
 	SurvivingSlowFollowers  Claim = "surviving-slow-followers"   // and a slow follower does not slow the clients
 	SurvivingGrayFailures   Claim = "surviving-gray-failures"    // also while a link stays broken, or a disk hangs
-	ServingUnderLoad        Claim = "serving-under-load"         // steady writes succeed, and nobody leaves the ISR
+	ServingUnderLoad        Claim = "serving-under-load"         // sustained writes succeed, and nobody leaves the ISR
 	FailingOver             Claim = "failing-over"               // a whole cluster serves again after one node dies
 	LossesInTurn            Claim = "losses-in-turn"             // a repaired replica does not count against the limits of losses
 	ClockResets             Claim = "clock-resets"               // [IO.Now] begins anew at a restart

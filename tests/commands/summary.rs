@@ -146,3 +146,48 @@ fn help_says_that_a_search_draws_the_stress() {
     };
     assert_eq!(["search", "nightly", "explore"].map(default), ["drawn", "drawn", "none"]);
 }
+
+#[test]
+fn limits_of_crashes_and_pauses_are_named() {
+    let [search, _, explore, _] = commands();
+    for command in [search, explore] {
+        let line = format!("{command} --model isr:fetch --faults +crash=1,pause=2 --show-coverage");
+        let text = run(&line, 0).words();
+        assert!(text.contains("more faulty nodes (the limits are pause=2, crash=1)"), "{text}");
+    }
+}
+
+#[test]
+fn explorations_name_the_undeclared_epochs() {
+    for command in &commands()[1..3] {
+        let text = run(&format!("{command} --model isr:fetch"), 0).words();
+        assert!(text.contains("controller and broker epochs"), "{text}");
+    }
+}
+
+#[test]
+fn a_gray_failure_without_a_victim_is_no_test() {
+    let search = "search --model isr:distributed --without hand-over --nodes 3 --min-insync 3 --sequences 10 \
+        --ops 1..1 --stress recover,leader-reaches-only-controller,lone-write";
+    let text = run(search, 0).words();
+    assert!(text.contains("NOT JUDGED in 10 sequences: a gray failure"), "{text}");
+    assert!(!text.contains("responsive in"), "{text}");
+}
+
+#[test]
+fn merged_nights_have_all_counts_and_all_gaps() {
+    let folder = Folder::new();
+    let mut tested = 0;
+    for (shard, faults) in [(1, "+lose_disk=1"), (2, "crash")] {
+        let options = format!("--shard {shard}/2 --faults {faults} {}", night_of(200));
+        let night = format!("nightly --model isr:distributed --seed 0 --out {shard} {options}");
+        folder.command(&night).assert();
+        let json: Value =
+            serde_json::from_str(&folder.read(&format!("{shard}/summary.json"))).unwrap();
+        tested += json["coverage"][0]["claims"]["responsive"].as_u64().unwrap();
+    }
+    let text = folder.command("report nightly 1/summary.json 2/summary.json").assert().words();
+    let head = text.split("<details>").next().unwrap();
+    assert!(head.contains(&format!("responsive in {tested}")), "{head}");
+    assert!(head.contains("--faults crash,") && !head.contains("crashes, power losses"), "{head}");
+}

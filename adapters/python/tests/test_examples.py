@@ -1,3 +1,4 @@
+import json
 import re
 import sys
 
@@ -69,3 +70,9 @@ def test_runs_without_recovery_are_counted(highwater, examples):
     printed = highwater(0, "search --sequences 140 --show-coverage", examples / "fixed_leader.py")
     skipped = int(re.search(r"NOT JUDGED in (\d+) sequences: recovery", printed)[1])
     assert skipped + int(re.search(r"\n  recovery +(\d+)", printed)[1]) == 140
+
+
+def test_the_first_leader_is_no_election(highwater, examples):
+    explore = "explore --any-network --nodes 2 --operations write=1,decision=1 --json"
+    never = json.loads(highwater(0, explore, examples / "isr.py"))["never_reached"]
+    assert "a node truncates its log after two elections" in never

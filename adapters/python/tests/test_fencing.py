@@ -139,3 +139,7 @@ def test_an_earlier_finding_keeps_its_checks(changed: Run, tmp_path: Path) -> No
     finding.write_text(json.dumps(earlier))
     assert "further epochs (saved without" in changed(0, mistake, command=f"replay findings {ONLY}")
     changed(1, mistake, command=f"replay --regression findings {ONLY}")
+
+
+def test_further_epochs_do_not_hide_an_untested_leader_epoch(changed: Run) -> None:
+    assert "NOT TESTED: stale-epoch-rejection" in gaps(changed)

@@ -103,3 +103,16 @@ def test_many_values_end_or_are_refused(
 ) -> None:
     program = VARYING.format(options=options, values=values)
     assert words in run(code, "search --sequences 2 --ops 1..3", program)
+
+
+def test_a_night_names_the_timer_that_prevents_loads(run: Run, tmp_path: Path) -> None:
+    night = "nightly --out out --for 9h --sequences 4 --stress steady-writes"
+    assert 'the timer "flush" has 1000 ticks' in run(3, night, BATCHING.format(declared=""))
+    assert "has 1000 ticks" in (tmp_path / "out/summary.md").read_text()
+
+
+def test_a_passed_regression_test_names_what_it_has_not_judged(run: Run) -> None:
+    program = BATCHING.format(declared="")
+    run(1, LOAD, program.replace("1000", "3").replace("== 128", "< 0"))
+    printed = run(0, "replay --regression findings --similar 4", program)
+    assert "NOT JUDGED: sustained load that outlasts the longest timer; so this run may" in printed

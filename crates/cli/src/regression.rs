@@ -248,9 +248,9 @@ fn test_liveness(registered: &AnyRegistration, file: &AnyScenario) -> (u64, Outc
     let has_cycle = file.cycle_from <= Some(file.scenario.operations.len());
     let outcome = match result.promises.iter().find(|kept| kept.is_broken()) {
         Some(broken) => Outcome::Endless(broken.promise.to_string()),
-        None if has_cycle && file.comes_back() == Some(true) => {
-            Outcome::Undecided("the cycle can still repeat; `live` decides whether that does harm")
-        }
+        None if has_cycle && file.comes_back() == Some(true) => Outcome::Undecided(
+            "the cycle can still repeat; `live` decides whether that violates a property",
+        ),
         None => Outcome::Passed,
     };
     (result.sequences.saturating_sub(1), outcome)

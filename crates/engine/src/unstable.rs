@@ -56,6 +56,20 @@ impl Gap {
     }
 }
 
+/// The name of a counter of skipped checks, in the words of the manual. JSON keeps the released names.
+pub fn counter_in_words(name: &str) -> String {
+    const RENAMED: [(&str, &str); 4] = [
+        ("steady clients that outlast", "sustained load that outlasts"),
+        ("steady clients, because they", "sustained load, because its clients"),
+        ("a case, because", "a liveness test, because"),
+        ("the twin did", "the baseline run did"),
+    ];
+    RENAMED.iter().fold(name.to_owned(), |words, (old, new)| words.replace(old, new))
+}
+
+/// Begins the heading of a notice about a check that a run has skipped.
+pub const NOT_JUDGED: &str = "NOT JUDGED: ";
+
 /// Reports a message that has no id, because it is sent and delivered at once.
 pub fn tell_message(story: &mut Story, from: usize, to: usize, words: String) {
     let index = story.add_message(from, to, words);

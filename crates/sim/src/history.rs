@@ -149,8 +149,7 @@ impl<T: Copy + PartialEq> History<T> {
     }
 }
 
-// These functions run in hot loops, but the `release` profile does not optimize this crate. So they are inlined into
-// crates that it optimizes.
+// These functions run in the hot loops of other crates, which can inline them only if they are marked.
 impl Default for History<Entry> {
     #[inline]
     fn default() -> Self {

@@ -12,6 +12,7 @@ use highwater_base::parallel::lock;
 use highwater_base::stop;
 use highwater_engine::model::Checked;
 use highwater_engine::search::Tally;
+use highwater_engine::watch::Sightings;
 use std::collections::BTreeSet;
 use std::fmt::Display;
 use std::path::{Path, PathBuf};
@@ -39,6 +40,8 @@ pub(super) struct State<M: Checked> {
     /// The search in progress.
     pub(super) search: Option<Arc<Search<M>>>,
     pub(super) tally: Tally,
+    /// What the searches that have ended have seen.
+    pub(super) sightings: Vec<Sightings>,
     /// The errors of files that could not be written.
     unwritten: BTreeSet<String>,
     has_ended: bool,
@@ -59,6 +62,7 @@ impl<'p, M: Checked> Journal<'p, M> {
             backlog: Backlog::new(project.shrink_for),
             search: None,
             tally: Tally::new::<M>(),
+            sightings: Vec::new(),
             unwritten: BTreeSet::new(),
             has_ended: false,
         };
@@ -159,6 +163,8 @@ impl<'p, M: Checked> Journal<'p, M> {
                 "this stage has not ended: the nightly run is running, was killed, or has failed";
             stages.push(Stage::not_run(&state.running.0, why));
         }
+        let coverage = Coverage::within(model, &state.tally, model.usual(), &self.limitations)
+            .with_remedies(|counter| state.sightings.iter().find_map(|it| it.remedy(counter)));
         let mut result = NightlyResult {
             format: NIGHTLY_FORMAT.into(),
             verdict: NightlyVerdict::Incomplete,
@@ -167,9 +173,7 @@ impl<'p, M: Checked> Journal<'p, M> {
             shards: vec![[plan.shard.0, plan.shard.1]],
             stages,
             findings: Vec::new(),
-            coverage: vec![
-                Coverage::within(model, &state.tally, model.usual(), &self.limitations).to_json(),
-            ],
+            coverage: vec![coverage.to_json()],
             confidence: None,
             searched: state.has_ended.then(|| Searched::in_a_night(&state.tally)),
         };

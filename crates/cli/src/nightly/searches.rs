@@ -192,5 +192,6 @@ fn search_for<M: Checked>(
     let mut state = journal.state();
     results.groups.iter().for_each(|(target, group)| state.saved.count(target, group.count));
     state.search = None;
+    state.sightings.push(search.sightings.clone());
     results
 }

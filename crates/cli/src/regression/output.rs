@@ -4,6 +4,7 @@ use super::{Outcome, Regression};
 use crate::lab::Exit;
 use highwater_base::text::{counted, printable};
 use highwater_engine::run::Phase;
+use highwater_engine::unstable::NOT_JUDGED;
 use highwater_render::Picture;
 use highwater_render::unstable::with_story;
 use serde_json::{Value, json};
@@ -21,6 +22,13 @@ impl Regression {
             Exit::Violated => "FAILED",
             _ => "UNDECIDED",
         }
+    }
+
+    /// The checks that the saved run has skipped. The test can pass all the same, because a fix may cause that: for
+    /// example, a load beside a long timer counts only if it stalls.
+    fn not_judged(&self) -> Vec<&str> {
+        let notices = self.picture.notices.iter();
+        notices.filter_map(|it| it.heading.strip_prefix(NOT_JUDGED)).collect()
     }
 
     pub(crate) fn reason(&self) -> String {
@@ -53,6 +61,9 @@ impl Regression {
                     text += &format!(
                         "\n  {refused} of its {all} operations are refused, so this run alone shows little"
                     );
+                }
+                for check in self.not_judged() {
+                    text += &format!("\n  {NOT_JUDGED}{check}; so this run may miss its bug");
                 }
                 if self.searched > 0 {
                     text += &format!(
@@ -109,6 +120,7 @@ impl Regression {
             "similar_runs": self.runs,
             "searched_runs": self.searched,
             "moved_to": moved_to,
+            "not_judged": self.not_judged(),
         })
     }
 }

@@ -150,23 +150,24 @@ fn merge_groups(
     merged.into_values().collect()
 }
 
-/// Adds numbers field by field; fields that are only in `other` are copied. If the structures differ, returns the path
-/// of the difference, which begins with `json_path`.
+/// Adds numbers field by field; fields that are only in `other` are copied. If the structures differ, adds the rest,
+/// and returns the path of the first difference, which begins with `json_path`.
 pub(super) fn add_numbers(sum: &mut Value, other: &Value, json_path: &str) -> Result<(), String> {
     if json_path.ends_with(TEST_SCOPE) {
-        // It has no counts, and follows from the options, which are the same.
+        // It has no counts.
         return Ok(());
     }
     if let (Value::Object(sum), Value::Object(other)) = (&mut *sum, other) {
+        let mut result = Ok(());
         for (name, value) in other {
             if let Some(part) = sum.get_mut(name) {
-                add_numbers(part, value, &format!("{json_path}.{name}"))?;
+                result = result.and(add_numbers(part, value, &format!("{json_path}.{name}")));
             } else {
                 sum.insert(name.clone(), value.clone());
                 sum.sort_keys();
             }
         }
-        return Ok(());
+        return result;
     }
     *sum = if let (Some(one), Some(two)) = (sum.as_u64(), other.as_u64()) {
         json!(one.saturating_add(two))

@@ -17,14 +17,19 @@ impl Stage {
 }
 
 impl NightlyResult {
-    /// The counts of all shards together.
+    /// The counts of all shards together. If their options differ, only their common faults count as tried.
     pub(crate) fn whole_coverage(&self) -> Coverage {
         let mut sum = self.coverage.first().cloned().unwrap_or_default();
+        let mut scope = Coverage::read(&sum).scope();
         for shard in self.coverage.iter().skip(1) {
-            // Shards of different releases can differ. The Markdown has the counts of each.
+            // Only texts can differ, and the Markdown has those of each shard.
             let _ = add_numbers(&mut sum, shard, "coverage");
+            let mut other = Coverage::read(shard).scope();
+            scope.faults.retain(|it| other.faults.contains(it));
+            other.gaps.retain(|gap| scope.gaps.iter().all(|it| it.subject != gap.subject));
+            scope.gaps.append(&mut other.gaps);
         }
-        Coverage::read(&sum)
+        Coverage::read(&sum).with_scope(scope)
     }
 
     fn stages_that(&self, ending: Ending) -> impl Iterator<Item = &Stage> {

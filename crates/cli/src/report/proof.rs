@@ -166,13 +166,13 @@ impl<'r, M: Checked> ProofReport<'r, M> {
 
     pub(crate) fn effort(&self) -> String {
         let states: u64 = self.ladder.rungs.iter().map(|it| it.states).sum();
-        let rungs = counted(self.ended(End::Proved).count() as u64, "rung");
+        let sets = counted(self.ended(End::Proved).count() as u64, "set");
         let boxes = match self.ladder.rungs.iter().map(|it| it.boxes).sum::<u64>() {
             0 => String::new(),
             1 => "1 box and ".into(),
             boxes => format!("{boxes} boxes and "),
         };
-        format!("{rungs} exhausted, {boxes}{} visited", counted(states, "state"))
+        format!("{sets} of bounds, {boxes}{} visited", counted(states, "state"))
     }
 
     fn left_out(&self) -> Vec<&str> {

@@ -88,7 +88,7 @@ pub(super) fn add_coverage(survey: &mut Survey, coverage: &Coverage) {
         &reached(&coverage.branches),
     );
     survey.bars(
-        "Situations",
+        "Coverage goals",
         "Number of sequences that reached each.",
         &reached(&coverage.situations()),
     );

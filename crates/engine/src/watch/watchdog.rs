@@ -187,9 +187,12 @@ fn watch_all() {
             let taken = used.saturating_sub(running.used);
             let on_hang = slot.on_hang.get();
             if let Some(listener) = on_hang
-                && running.seconds == limit.min(DISPENSABLE_SECONDS) + 1
+                && running.seconds > limit.min(DISPENSABLE_SECONDS)
             {
-                listener();
+                // From here on, other threads do the work, so the memory that they take is not this step's.
+                if running.seconds == limit.min(DISPENSABLE_SECONDS) + 1 {
+                    listener();
+                }
             } else if on_hang.is_none() && running.seconds > limit {
                 slot.abandon(&mut step, &why);
             } else if fills_memory(taken, memory::available) {

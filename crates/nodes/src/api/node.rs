@@ -166,7 +166,8 @@ pub trait Node: Sized + 'static {
     /// given one, or the proof would miss bugs. For example, a node may drop a count of its retries, and send at each
     /// timeout what it would send at any count: the network can lose the rest.
     ///
-    /// Make the change by a parameter, so that a finding keeps it.
+    /// Make the change by a parameter. A violation is then replayed without the change, and the verdict names the
+    /// parameter if only the changed model has that violation.
     fn for_proofs(config: &mut Self::Config) {
         let _ = config;
     }

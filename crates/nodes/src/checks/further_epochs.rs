@@ -49,11 +49,6 @@ impl Pending {
         };
         (stale.is_some() || !sighting.is_plain()).then_some(Self { node, sighting, stale })
     }
-
-    /// Whether the step tests the invariant, and its leader epoch does not.
-    pub const fn is_test(&self) -> bool {
-        matches!(self.stale, Some((_, None, _)))
-    }
 }
 
 impl FurtherEpochs {

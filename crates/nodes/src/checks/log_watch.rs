@@ -396,7 +396,7 @@ impl LogWatch {
             situations.note_epochs(&step.sighting);
         }
         let Some(ghost) = &mut self.further_epochs else { return };
-        findings.tested[PropertyId::StaleEpochRejection.index()] += u64::from(step.is_test());
+        // Only a stale leader epoch counts as a test. Otherwise these epochs would hide that no message has one.
         if let Some(evidence) = ghost.check(step, &self.logs) {
             self.checker.report(PropertyId::StaleEpochRejection, evidence, findings);
         }

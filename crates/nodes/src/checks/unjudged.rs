@@ -6,6 +6,7 @@ use crate::progress::{Reason, Recovered};
 use crate::world::setup::Setup;
 use highwater_base::text::lasting;
 use highwater_engine::panel::{Notice, Notices};
+use highwater_engine::unstable::{NOT_JUDGED, counter_in_words};
 
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Unjudged {
@@ -21,7 +22,7 @@ impl Unjudged {
     /// Adds its notices to those that are there.
     pub fn report(self, setup: &Setup, notices: &mut Notices) {
         let notice = |counter: &str, words| {
-            let heading = lasting(counter.replace("not_judged.", "NOT JUDGED: "));
+            let heading = lasting(counter_in_words(counter).replace("not_judged.", NOT_JUDGED));
             Notice { heading, words }
         };
         let stress =

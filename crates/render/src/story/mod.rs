@@ -142,7 +142,7 @@ impl Picture {
             let number = self.steps[line.step].number;
             let mut words = line.event.clone();
             if line.is_harm {
-                words.push_str(" [the harm]");
+                words.push_str(" [wrong step]");
             }
             if !line.effects.is_empty() {
                 words.push_str(&format!(": {}", line.effects.join("; ")));

@@ -1,4 +1,4 @@
-//! The protocol itself. It depends on no checker and no engine.
+//! The protocol itself. It runs on the engine's simulated network, and reports its events to the checkers.
 //!
 //! [`partition`] has the state, and each other file has some of its steps. The high watermark advances in [`refresh`].
 

@@ -138,10 +138,22 @@ impl Coverage {
         self.test_scope.clone().unwrap_or_else(|| scope_from_reasons(&self.not_applicable))
     }
 
-    /// Whether this number of sequences is over half of those whose recovery was judged.
-    pub fn is_most(&self, sequences: u64) -> bool {
-        let recovery = self.invariants.get(PropertyId::Recovery.name());
-        recovery.is_some_and(|it| 2 * sequences > it.tested)
+    pub fn with_scope(self, scope: TestScope) -> Self {
+        Self { test_scope: Some(scope), ..self }
+    }
+
+    /// Whether the check of this counter was skipped in many of the sequences that could have had it.
+    pub fn is_mostly_skipped(&self, name: &str) -> bool {
+        let skipped = self.not_judged().get(name).copied().unwrap_or(0);
+        let held = |claim: Claim| self.counter(claim.counter()).unwrap_or(0);
+        if name.starts_with(PropertyId::Recovery.name()) {
+            let recovery = self.invariants.get(PropertyId::Recovery.name());
+            recovery.is_some_and(|it| 2 * skipped > it.tested)
+        } else if Claim::NO_FAILOVER.ends_with(name) {
+            skipped > held(Claim::Failover)
+        } else {
+            skipped > held(Claim::Responsive)
+        }
     }
 
     /// The number of sequences that have reached each situation of nodes.

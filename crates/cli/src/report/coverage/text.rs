@@ -122,8 +122,9 @@ impl Coverage {
 
     fn situations_text(&self) -> String {
         let situations = self.situations();
-        let width = situations.width(SITUATIONS.len());
-        let mut text = format!("\n{SITUATIONS:<width$}    sequences\n");
+        let heading = "coverage goals";
+        let width = situations.width(heading.len());
+        let mut text = format!("\n{heading:<width$}    sequences\n");
         for (name, &count) in situations.iter() {
             let count = if count == 0 { "never".into() } else { count.to_string() };
             text += &format!("  {name:<width$} {count:>10}\n");

@@ -7,7 +7,6 @@ use crate::report::coverage::Named;
 use crate::report::explore::configuration_of;
 use crate::report::summary::Label;
 use crate::report::survey::FindingPage;
-use highwater_base::text::counted;
 use highwater_engine::any_network::{End, Rung};
 use highwater_engine::model::Checked;
 use highwater_engine::unstable::Gap;
@@ -76,7 +75,7 @@ impl<M: Checked> ProofReport<'_, M> {
             self.add_cut_short(summary);
         }
         let [given, others, never] = self.situations();
-        summary.many(Label::NeverReached, &never, counted(never.len() as u64, "situation"));
+        summary.unreached(&never);
         let cluster = format!("reached with {}", self.ladder.rungs[0].cluster);
         for (heading, names) in [(&*cluster, given), ("reached only in other clusters", others)] {
             if !names.is_empty() {
@@ -118,9 +117,9 @@ impl<M: Checked> ProofReport<'_, M> {
             let [boxes, states] = [rung.boxes, rung.states].map(|it| Cell::from(it.to_string()));
             vec![bounds, Cell { words, is_bad, page: None }, boxes, states, options]
         });
-        let head = ["bounds", "result", "boxes", "states", "options for this rung alone"]
+        let head = ["bounds", "result", "boxes", "states", "options for these bounds alone"]
             .map(String::from);
-        survey.table("Rungs", "The cheapest comes first.", &head, &rows.collect::<Vec<_>>());
+        survey.table("Bounds", "The cheapest come first.", &head, &rows.collect::<Vec<_>>());
         self.summary(seconds).page(survey)
     }
 }

@@ -117,12 +117,23 @@ impl Summary {
         }
     }
 
-    /// The same for a list that may be long. If it is, a full screen has only its `count`, such as `7 situations`.
+    /// The same for a list that may be long. If it is, a full screen has only its `count`, such as `7 operations`.
     pub(super) fn many(&mut self, label: Label, names: &[&str], count: String) {
         if !names.is_empty() {
             let list = joined(names);
             let brief = if list.len() + label.name().len() < ROOM { list.clone() } else { count };
             self.row(label, None, Gap::new(list), brief);
+        }
+    }
+
+    /// Adds the coverage goals that no run has reached. The first matters most, so a full screen keeps it.
+    pub(super) fn unreached(&mut self, goals: &[&str]) {
+        if let Some((first, others)) = goals.split_first() {
+            let brief = match others.len() {
+                0 => (*first).to_owned(),
+                more => format!("{first}, and {more} more"),
+            };
+            self.many(Label::NeverReached, goals, brief);
         }
     }
 

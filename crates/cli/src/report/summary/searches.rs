@@ -4,7 +4,7 @@ use super::{Label, ROOM, Summary};
 use crate::report::Confidence;
 use crate::report::coverage::Coverage;
 use highwater_base::text::counted;
-use highwater_engine::unstable::Gap;
+use highwater_engine::unstable::{Gap, counter_in_words};
 
 /// The invariants that nodes get only by a claim. They are named, so that its author sees that the claim has an effect.
 const CLAIMED: [&str; 2] = ["leader-writes", "weak-reads"];
@@ -65,12 +65,15 @@ impl Summary {
             self.row(Label::Undecided, in_sequences(count), gap, counted(count, "sequence"));
         }
         let scope = coverage.scope();
-        for (what, &count) in coverage.not_judged().iter().filter(|(_, count)| **count > 0) {
-            if scope.routinely_skipped.iter().any(|it| it == what) && !coverage.is_most(count) {
+        for (name, &count) in coverage.not_judged().iter().filter(|(_, count)| **count > 0) {
+            let what = &*counter_in_words(name);
+            if scope.routinely_skipped.iter().any(|it| it == name)
+                && !coverage.is_mostly_skipped(name)
+            {
                 self.detail(format!("NOT JUDGED in {}: {what}", counted(count, "sequence")));
                 continue;
             }
-            let gap = Gap { remedy: coverage.remedies.get(what).cloned(), ..Gap::new(what) };
+            let gap = Gap { remedy: coverage.remedies.get(name).cloned(), ..Gap::new(what) };
             let brief = what.split([';', '(']).next().unwrap_or(what);
             let brief = brief.split(", because").next().unwrap_or(brief).trim_end();
             self.row(Label::NotJudged, in_sequences(count), gap, brief.into());
@@ -83,15 +86,14 @@ impl Summary {
     }
 
     fn add_unreached(&mut self, coverage: &Coverage) {
-        let situations = coverage.situations();
-        let (counts, what) = if coverage.has_situations() {
-            (&situations, "situations")
-        } else {
-            (&coverage.branches, "branches of the protocol")
-        };
-        let missed = counts.names_where(|&count| count == 0);
-        let all = counts.len();
-        self.many(Label::NeverReached, &missed, format!("{} of {all} {what}", missed.len()));
+        if coverage.has_situations() {
+            self.unreached(&coverage.situations().names_where(|&count| count == 0));
+            return;
+        }
+        let missed = coverage.branches.names_where(|&count| count == 0);
+        let count =
+            format!("{} of {} branches of the protocol", missed.len(), coverage.branches.len());
+        self.many(Label::NeverReached, &missed, count);
     }
 
     /// Explains the accepted writes that no replica had at the end of a sequence.

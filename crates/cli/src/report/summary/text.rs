@@ -46,7 +46,7 @@ impl Summary {
         let mut text = format!("{}\n\n", harmless(&self.verdict));
         text.extend(self.lead.iter().map(|it| wrapped("", it, 0)));
         for (label, words) in &self.facts {
-            text += &labelled(label, &cut(words, letters));
+            text += &labelled(label, &shortened(words, letters));
         }
         let (shown, folded) = self.gaps.split_at(whole);
         text.extend(shown.iter().map(|row| in_full(row, letters)));
@@ -56,7 +56,8 @@ impl Summary {
                 labels.push(*label);
                 let rows = folded.iter().filter(|it| it.label == *label);
                 let names = joined(&rows.map(|it| it.brief.as_str()).collect::<Vec<_>>());
-                text += &wrapped(&format!("{}: ", label.name()), &cut(&names, letters), INDENT);
+                text +=
+                    &wrapped(&format!("{}: ", label.name()), &shortened(&names, letters), INDENT);
             }
         }
         for (index, note) in self.notes.iter().take(notes).enumerate() {
@@ -77,11 +78,11 @@ impl Summary {
 fn in_full(row: &Row, letters: usize) -> String {
     let start = format!("{}: ", row.heading());
     let Some(remedy) = &row.gap.remedy else {
-        return wrapped(&start, &cut(&row.words(), letters), INDENT);
+        return wrapped(&start, &shortened(&row.words(), letters), INDENT);
     };
-    let text = wrapped(&start, &cut(&row.gap.subject, letters), INDENT);
+    let text = wrapped(&start, &shortened(&row.gap.subject, letters), INDENT);
     let mut text = with_remedy(text, &harmless(remedy));
-    text.extend(row.gap.reason.iter().map(|it| below(&cut(it, letters))));
+    text.extend(row.gap.reason.iter().map(|it| below(&shortened(it, letters))));
     text
 }
 
@@ -101,6 +102,15 @@ fn with_remedy(text: String, remedy: &str) -> String {
         return format!("{text}{BELOW}{remedy}\n");
     }
     text + &below(remedy)
+}
+
+/// At most this number of letters, and no part of a word.
+fn shortened(words: &str, letters: usize) -> String {
+    let short = cut(words, letters);
+    match short.rsplit_once(' ') {
+        Some((whole, _)) if short != words => format!("{whole} …"),
+        _ => short.into(),
+    }
 }
 
 fn below(words: &str) -> String {

@@ -50,6 +50,7 @@ pub(super) fn require_agreement<N: Node>(
         }
         Ok(_) => assert_eq!(exact.end, End::CutShort, "{bounds}"),
         Err(Stop::Violation(..) | Stop::Loss(..)) => assert_ne!(exact.end, End::Proved, "{bounds}"),
+        Err(Stop::Flaw(why)) => assert_ne!(exact.end, End::Proved, "{bounds}: {why}"),
         Err(_) => {}
     }
 }

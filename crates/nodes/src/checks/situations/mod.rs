@@ -234,7 +234,9 @@ impl Situations {
     fn compare(&mut self, setup: &Setup, logs: &Logs) {
         self.revision = logs.revision();
         if logs.epoch != self.elections.0 {
-            self.elections = (logs.epoch, self.elections.1.saturating_add(1));
+            let (epoch, count) = self.elections;
+            // The first leader replaces nobody, and some models begin with it.
+            self.elections = (logs.epoch, count.saturating_add(u8::from(epoch.is_some())));
         }
         for node in Id::all(setup.nodes) {
             let now = NodeSummary::of(logs.of(node.into()), !logs.alive.contains(node.into()));

@@ -145,18 +145,21 @@ situations! {
         |model| model.survives(Part::HungDisks);
     IdleDisk: "not_judged.a hung disk, because its node set no timer of 0 ticks",
         |model| model.is_responsive && model.checks(Part::HungDisks);
+    NoVictim: "not_judged.a gray failure, because the cluster could spare no node",
+        |model| model.is_responsive;
     OpenChange: OPEN_CHANGE,
         |model| model.log.is_some();
 }
 
 /// The counters of the checks that a search skips by its own choice, or where no protocol could pass them.
-pub(crate) const ROUTINELY_SKIPPED: [&str; 6] = [
+pub(crate) const ROUTINELY_SKIPPED: [&str; 7] = [
     SITUATIONS[Situation::WithoutRecovery as usize],
     SITUATIONS[Situation::TooFewLeft as usize],
     SITUATIONS[Situation::TooFewHealthy as usize],
     SITUATIONS[Situation::OneWayLeader as usize],
     SITUATIONS[Situation::SlowLeader as usize],
     SITUATIONS[Situation::Damaged as usize],
+    SITUATIONS[Situation::NoVictim as usize],
 ];
 
 /// The bit of a situation that shows how far a proof reaches. Searches do not count it.
@@ -181,6 +184,7 @@ impl From<Reason> for Situation {
             Reason::SlowLeader => Self::SlowLeader,
             Reason::NotCompared => Self::NotCompared,
             Reason::Damaged => Self::Damaged,
+            Reason::NoVictim => Self::NoVictim,
             Reason::NotRecovered => Self::NotRecovered,
             Reason::IdleDisk => Self::IdleDisk,
             Reason::Backlog => Self::Backlog,

@@ -15,6 +15,8 @@ struct Claim {
     call: Call,
     risk: Risk,
     listing: Listing,
+    /// Whether it is about safety, so that an exploration checks it too.
+    is_of_safety: bool,
     /// Whether a model could make this claim, and does not.
     is_open: fn(Simulator<'_>) -> bool,
 }
@@ -35,6 +37,7 @@ const CLAIMS: [Claim; 11] = [
         call: Call::LATENCY,
         risk: Risk::Medium,
         listing: Listing::Alone,
+        is_of_safety: false,
         is_open: |it| can_delay(it) && it.latency.is_none() && it.hosts() > 1,
     },
     Claim {
@@ -43,6 +46,7 @@ const CLAIMS: [Claim; 11] = [
         call: Call::SURVIVING_GRAY_FAILURES,
         risk: Risk::Medium,
         listing: Listing::Alone,
+        is_of_safety: false,
         is_open: |it| it.is_responsive && !it.survives_gray_failures && it.nodes > 1,
     },
     Claim {
@@ -51,6 +55,7 @@ const CLAIMS: [Claim; 11] = [
         call: Call::WITH_FENCING,
         risk: Risk::Medium,
         listing: Listing::Alone,
+        is_of_safety: true,
         is_open: may_have_further_epochs,
     },
     Claim {
@@ -59,6 +64,7 @@ const CLAIMS: [Claim; 11] = [
         call: Call::RESPONSIVE,
         risk: Risk::High,
         listing: Listing::Alone,
+        is_of_safety: false,
         is_open: lacks_progress,
     },
     Claim {
@@ -67,6 +73,7 @@ const CLAIMS: [Claim; 11] = [
         call: Call::SERVING_UNDER_LOAD,
         risk: Risk::Medium,
         listing: Listing::Joined,
+        is_of_safety: false,
         is_open: |it| lacks_progress(it) && !it.serves_under_load,
     },
     Claim {
@@ -75,6 +82,7 @@ const CLAIMS: [Claim; 11] = [
         call: Call::FAILING_OVER,
         risk: Risk::Medium,
         listing: Listing::Joined,
+        is_of_safety: false,
         is_open: |it| lacks_progress(it) && !it.fails_over && it.nodes > 1,
     },
     Claim {
@@ -83,6 +91,7 @@ const CLAIMS: [Claim; 11] = [
         call: Call::ANSWERING_EVERY_REQUEST,
         risk: Risk::Low,
         listing: Listing::Joined,
+        is_of_safety: false,
         is_open: |it| it.is_responsive && !it.answers_every_request,
     },
     Claim {
@@ -91,6 +100,7 @@ const CLAIMS: [Claim; 11] = [
         call: Call::SURVIVING_ONE_WAY_FAULTS,
         risk: Risk::Low,
         listing: Listing::Joined,
+        is_of_safety: false,
         is_open: |it| {
             it.is_responsive
                 && !it.survives_one_way_faults
@@ -104,6 +114,7 @@ const CLAIMS: [Claim; 11] = [
         call: Call::SURVIVING_SLOW_FOLLOWERS,
         risk: Risk::Low,
         listing: Listing::Joined,
+        is_of_safety: false,
         is_open: |it| can_delay(it) && !it.survives_slow_followers && it.nodes > 1,
     },
     Claim {
@@ -112,6 +123,7 @@ const CLAIMS: [Claim; 11] = [
         call: unstable::ELECTABLE,
         risk: Risk::Medium,
         listing: Listing::Never,
+        is_of_safety: true,
         is_open: |it| has_controlled_log(it) && it.electable.is_none(),
     },
     Claim {
@@ -120,6 +132,7 @@ const CLAIMS: [Claim; 11] = [
         call: unstable::REFUSING_BELOW_MIN_INSYNC,
         risk: Risk::Low,
         listing: Listing::Never,
+        is_of_safety: true,
         is_open: |it| has_controlled_log(it) && !it.refuses_below_minimum,
     },
 ];
@@ -155,9 +168,10 @@ fn open(simulator: Simulator<'_>) -> impl Iterator<Item = &'static Claim> {
 }
 
 /// Load and failover, which are parts of progress, share a gap.
-pub(super) fn gaps(simulator: Simulator<'_>) -> Vec<(Risk, Gap)> {
+pub(super) fn gaps(simulator: Simulator<'_>, is_search: bool) -> Vec<(Risk, Gap)> {
     let is_shared = |it: &&Claim| it.listing == Listing::Joined && it.risk == Risk::Medium;
-    let (shared, alone): (Vec<_>, Vec<_>) = open(simulator).partition(is_shared);
+    let open = open(simulator).filter(|it| is_search || it.is_of_safety);
+    let (shared, alone): (Vec<_>, Vec<_>) = open.partition(is_shared);
     let shared = together(simulator, shared.iter().map(|it| (it.subject, it.call.0)).collect());
     let alone = alone.iter().map(|it| (it.risk, (it.subject.into(), it.remedy(simulator))));
     let all = alone.chain(shared.map(|it| (Risk::Medium, it)));

@@ -21,6 +21,11 @@ pub(super) fn of<N: Node>(model: &Nodes<N>, is_search: bool) -> Vec<(Risk, Topic
         let limit = format!("{} {when}", losses.join(", and "));
         all.push((Risk::Medium, ("further losses".into(), limit)));
     }
+    let others = of_other_faults(simulator);
+    if !others.is_empty() {
+        let limits = format!("the limits are {}", others.join(", "));
+        all.push((Risk::Medium, ("more faulty nodes".into(), limits)));
+    }
     if !is_search {
         all.extend(of_exploration(simulator).into_iter().map(|it| (Risk::Medium, it)));
         return all;
@@ -64,6 +69,14 @@ pub(super) fn of_losses(simulator: Simulator<'_>) -> Vec<String> {
     limits.iter().map(|(most, what)| format!("{most} of {nodes} nodes may lose {what}")).collect()
 }
 
+/// The other limits that are below the size of the cluster, as in `crash=1`.
+fn of_other_faults(simulator: Simulator<'_>) -> Vec<String> {
+    let others = [Fault::Pause, Fault::Crash, Fault::TornWrite, Fault::Corruption, Fault::IoError];
+    let limits = others.map(|it| (it.name(), simulator.faults.most(it, simulator.nodes)));
+    let limits = limits.iter().filter(|(_, most)| (1..simulator.nodes).contains(most));
+    limits.map(|(name, most)| format!("{name}={most}")).collect()
+}
+
 /// What the timeouts of the initial state leave open.
 fn of_time(simulator: Simulator<'_>, world: &World) -> Vec<(Risk, Topic)> {
     let timeout_with = |latency| Timeout::of(&simulator, world, simulator.all(), latency);
@@ -103,8 +116,10 @@ fn of_exploration(simulator: Simulator<'_>) -> Vec<Topic> {
     if simulator.fails_over {
         open.push((Claim::Failover.name().into(), of_failover.into()));
     }
-    let of_cases =
-        simulator.stress.case().map_or(remedy.into(), |it| format!("in cases other than {it}"));
+    let of_cases = simulator
+        .stress
+        .case()
+        .map_or(remedy.into(), |it| format!("in liveness tests other than {it}"));
     if simulator.is_responsive {
         open.push((Claim::Responsive.name().into(), of_cases));
     }

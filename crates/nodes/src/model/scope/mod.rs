@@ -26,9 +26,7 @@ pub(super) fn of<N: Node>(model: &Nodes<N>, is_search: bool) -> TestScope {
     let simulator = model.simulator();
     let mut gaps = faults::gaps(model);
     gaps.extend(options::gap(model, is_search).map(|it| (Risk::Medium, it)));
-    if is_search {
-        gaps.extend(claims::gaps(simulator));
-    }
+    gaps.extend(claims::gaps(simulator, is_search));
     let limits = limits::of(model, is_search).into_iter();
     gaps.extend(limits.map(|(risk, (topic, reason))| (risk, Gap::new(topic).because(reason))));
     sort::by_key(&mut gaps, |&(risk, _)| risk);

@@ -15,8 +15,12 @@ use std::cmp::Reverse;
 const BUSY_TICKS_MAX: u64 = 1024;
 
 pub(super) enum Prelude {
-    /// If the only fault has hit a whole cluster, this has the moment before it.
-    Ready(Option<Box<Snapshot>>),
+    Ready {
+        /// If the only fault has hit a whole cluster, the moment before it.
+        whole: Option<Box<Snapshot>>,
+        /// Whether a gray failure has found no node to hit.
+        lacks_victim: bool,
+    },
     Ended(Verdict),
 }
 
@@ -30,6 +34,7 @@ pub(super) fn play(
         keep_faults(driver)?;
     }
     let mut whole = None;
+    let mut lacks_victim = false;
     for event in case.events() {
         match event {
             Event::BelowMinimum => {}
@@ -59,19 +64,17 @@ pub(super) fn play(
                 await_change(driver, true, |simulator, world| Some(roles(simulator, world)))?;
             }
             Event::Election => _ = await_change(driver, true, leader_with_epoch)?,
-            Event::Hit(target, fault) => {
-                if let Some(victim) = draw_victim(driver, target, fault) {
-                    whole = hit(driver, victim, fault)?;
-                }
-            }
-            Event::Cut(link) => {
-                if let Some((victim, fault)) = draw_link(driver, link) {
-                    whole = hit(driver, victim, fault)?;
-                }
-            }
+            Event::Hit(target, fault) => match draw_victim(driver, target, fault) {
+                Some(victim) => whole = hit(driver, victim, fault)?,
+                None => lacks_victim |= fault.is_gray(),
+            },
+            Event::Cut(link) => match draw_link(driver, link) {
+                Some((victim, fault)) => whole = hit(driver, victim, fault)?,
+                None => lacks_victim = true,
+            },
         }
     }
-    Ok(Prelude::Ready(whole))
+    Ok(Prelude::Ready { whole, lacks_victim })
 }
 
 /// Returns the moment before the fault, if a whole cluster loses a node by it.

@@ -31,8 +31,8 @@ pub(super) fn play(
     case: Case,
 ) -> Result<(Verdict, Outage), Halt> {
     driver.require_short_timeout(case.latency())?;
-    let whole = match events::play(driver, recovery, case)? {
-        Prelude::Ready(whole) => whole,
+    let (whole, lacks_victim) = match events::play(driver, recovery, case)? {
+        Prelude::Ready { whole, lacks_victim } => (whole, lacks_victim),
         Prelude::Ended(verdict) => return Ok((verdict, Outage::default())),
     };
     let outage = driver.outage();
@@ -54,6 +54,7 @@ pub(super) fn play(
         Verdict::Held if !outage.hung().is_empty() && !test.driver.has_hung() => {
             Verdict::NotJudged(Reason::IdleDisk)
         }
+        Verdict::Held if lacks_victim => Verdict::NotJudged(Reason::NoVictim),
         Verdict::Held => Verdict::Held,
         Verdict::NotJudged(reason) => Verdict::NotJudged(reason),
         Verdict::Violated(failure) => {

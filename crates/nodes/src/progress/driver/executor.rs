@@ -72,7 +72,7 @@ impl Halt {
             )),
             Self::NoNumbers => "the clients have no numbers left",
             Self::LongTimeout => {
-                "a test of progress allows a longest timeout of 500,000 ticks and a latency of 62,500 beside such short \
+                "a liveness test allows a longest timeout of 500,000 ticks and a latency of 62,500 beside such short \
                  timers; state less"
             }
             Self::Storm => "messages multiply without end",

@@ -64,6 +64,8 @@ pub(crate) enum Reason {
     SlowLeader,
     /// A damaged node may need an absent one for its repair.
     Damaged,
+    /// A gray failure has not happened, because the model can do without no node in that role.
+    NoVictim,
 
     // The limits of a case.
     /// The recovery among its events has not ended.

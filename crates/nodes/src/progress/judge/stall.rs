@@ -100,7 +100,8 @@ impl Stall {
     pub fn evidence(self, ticks: u64, request: &str) -> (&'static str, String) {
         let ticks = if let Self::SilentLoad(length) = self { length } else { ticks };
         let idle = format!("after {ticks} ticks without faults and without new writes");
-        let load = format!("after {} of steady writes without any fault", counted(ticks, "tick"));
+        let load =
+            format!("after {} of sustained writes without any fault", counted(ticks, "tick"));
         match self {
             Self::WhileDown(down) => (
                 "not-served-while-down",
@@ -130,7 +131,7 @@ impl Stall {
             Self::OpenWrite(value, wait) => (
                 "write-hangs-under-load",
                 format!(
-                    "{ticks} ticks after steady writes began, without any fault, {value} has no answer: {wait}"
+                    "{ticks} ticks after sustained writes began, without any fault, {value} has no answer: {wait}"
                 ),
             ),
             Self::SilentLoad(_) => ("no-answer-under-load", format!("{load}, none has an answer")),

@@ -187,10 +187,13 @@ impl Case {
                 let known = others.iter().copied().chain(known.map(|it| it as &str));
                 return format!("unknown stress {last:?}; {}", expected(last, known));
             }
-            format!("a case ends with its clients, not with {last:?}; {}", expected(last, known))
+            format!(
+                "a liveness test ends with its clients, not with {last:?}; {}",
+                expected(last, known)
+            )
         })?;
         if words.len() > EVENTS_MAX {
-            return Err(format!("a case has at most {EVENTS_MAX} events"));
+            return Err(format!("a liveness test has at most {EVENTS_MAX} events"));
         }
         let events: Result<Vec<_>, _> = words.into_iter().map(Event::parse).collect();
         Ok(Self::new(events?, workload))

@@ -5,7 +5,7 @@ use crate::world::setup::Setup;
 use crate::{Node, Nodes};
 use highwater_engine::model::{Parameter, Scope};
 
-const HELP: &str = "End each run with this test of progress: none, responsive, a case such as leader-down,lone-read, \
+const HELP: &str = "End each run with this liveness test: none, responsive, events and clients as in leader-down,lone-read, \
     or load, leader-dies or follower-dies";
 
 impl Stress {
