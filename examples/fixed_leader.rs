@@ -1,4 +1,4 @@
-//! A log with a fixed leader, which commits an entry once a majority has it. `docs/guides/your-protocol.md` builds this program.
+//! A log with a fixed leader, which commits an entry once a majority has it.
 
 use highwater::{nodes::*, prelude::*};
 

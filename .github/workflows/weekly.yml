@@ -48,6 +48,7 @@ jobs:
         job:
           - run browser
           - run fuzz
+          - run guides
           - run kafka
           - run msrv
           - run older-kafka

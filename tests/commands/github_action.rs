@@ -186,12 +186,12 @@ fn a_killed_night_still_names_its_artifact() {
 
 #[test]
 fn the_workflow_of_the_guide_runs_a_users_program() {
-    let guide = include_str!("../../docs/reference/nightly.md");
+    let guide = include_str!("../../docs/guides/your-protocol.md");
     let input = |name| guide.lines().find_map(|line| line.trim().strip_prefix(name)).unwrap();
     let job = tempfile::tempdir().unwrap();
     let mut install = step(&job, "action-install");
     // As `cargo add` writes it in docs/guides/your-protocol.md.
-    let dependency = r#"highwater = { version = "0.1.0", path = "../highwater/crates/light", package = "highwater-light" }"#;
+    let dependency = r#"highwater = { version = "0.1.1", path = "../highwater/crates/light", package = "highwater-light" }"#;
     fs::write(job.path().join("repository/Cargo.toml"), dependency).unwrap();
     // A real build takes minutes.
     let script = format!(
@@ -206,7 +206,9 @@ fn the_workflow_of_the_guide_runs_a_users_program() {
     install.env("CRATE", "nowhere").assert().code(2);
     install.env("CRATE", input("crate: ")).assert().code(0);
 
-    let arguments = input("arguments: ").replace("--for 30m", &night_of(500))
+    // This model has no saved findings.
+    let arguments = input("arguments: ").replace(" --regression findings", "");
+    let arguments = arguments.replace("--for 30m", &night_of(500))
         + " --seed 1 --without sync-before-send";
     let mut run = step(&job, "action-run");
     run.env("CRATE", input("crate: ")).env("ARGUMENTS", arguments).env("ACCEPT_UNDECIDED", "false");

@@ -17,20 +17,21 @@ use std::path::Path;
 const SCENARIO_FILES: &str = include_str!("../../docs/reference/scenario-files.md");
 
 const README: &[(Ends, &str)] = &[
-    // The jobs of `.ci/run` run these six.
-    (Elsewhere, "cargo invariants"),
-    (Elsewhere, "cargo distributed"),
+    (With(1), "cargo run --release -- search --html pages"),
+    // The jobs of `.ci/run` run the other commands of Cargo.
     (Elsewhere, "cargo test --release"),
     (Elsewhere, "cargo install cargo-fuzz --locked"),
     (Elsewhere, "cargo fuzz run isr_ops"),
     (Elsewhere, "cargo install --path . --locked"),
     (Slow(&With(0)), "highwater nightly --out out --for 40m"),
+    (Excerpt(1), "highwater search --html pages"),
     (Slow(&With(0)), "highwater explore --any-network --model isr:distributed"),
     (
         Slow(&With(0)),
         "highwater explore --any-network --model isr:distributed --operations write=2,crash+power_loss+lose_disk=1,decision=2,weak=0",
     ),
-    (Excerpt(1), "highwater search --html pages"),
+    (Elsewhere, "cargo invariants"),
+    (Elsewhere, "cargo distributed"),
 ];
 
 const TUTORIAL: &[(Ends, &str)] = &[

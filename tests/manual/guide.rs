@@ -1,5 +1,5 @@
 //! The guides to models of one's own are correct: their programs are examples, and their commands print what the pages
-//! show.
+//! show. `follow.py` tests the guides whose programs change from step to step.
 
 use crate::support::command::limited;
 use crate::support::files::project;
@@ -8,39 +8,17 @@ use crate::support::{example, page};
 
 type Commands = &'static [(Ends, &'static str)];
 
-/// The page of the reference on the example of each guide, and its commands.
-const REFERENCES: [(&str, &str, Commands); 2] = [
-    ("docs/reference/state-machines.md", "primary_backup", FUZZING),
-    ("docs/reference/nodes.md", "fixed_leader", MORE_OF_NODES),
-];
-
-/// A page, the example that it builds, and its commands.
-const GUIDES: [(&str, &str, Commands); 2] = [
+/// A page, the example that its commands run, and these commands.
+const PAGES: [(&str, &str, Commands); 3] = [
     ("docs/guides/state-machine.md", "primary_backup", COMMANDS),
-    ("docs/guides/your-protocol.md", "fixed_leader", OF_NODES),
+    ("docs/reference/state-machines.md", "primary_backup", FUZZING),
+    ("docs/reference/nodes.md", "fixed_leader", OF_NODES),
 ];
 
 /// `.ci/light` builds a crate with this dependency.
 const ADD: &str = "cargo add highwater-light --rename highwater --path ../highwater/crates/light --no-default-features --features web";
 
 const OF_NODES: Commands = &[
-    (Elsewhere, "cargo new fixed-leader"),
-    (Elsewhere, "cd fixed-leader"),
-    (Elsewhere, ADD),
-    (With(0), "cargo run --release -- search --sequences 20000"),
-    (Excerpt(1), "cargo run --release -- search --without sync-before-send --html pages"),
-    (With(0), "cargo run --release -- replay findings --with sync-before-send"),
-    (Excerpt(1), "cargo run --release -- replay --regression findings --without sync-before-send"),
-    (Excerpt(0), "cargo run --release -- replay --regression findings"),
-    // `tests/commands/every_model.rs` runs it for a shorter time.
-    (Elsewhere, "cargo run --release -- nightly --out out --for 10m --regression findings"),
-    (Slow(&With(0)), "cargo run --release -- ablate"),
-    (Slow(&With(0)), "cargo run --release -- explore"),
-    (With(0), "cargo run --release -- live"),
-    (Elsewhere, "cargo run --release -- ui"),
-];
-
-const MORE_OF_NODES: Commands = &[
     (Excerpt(0), "cargo run --release -- search --sequences 2000"),
     (
         Slow(&With(0)),
@@ -72,7 +50,7 @@ const FUZZING: Commands = &[
 
 #[test]
 fn commands_print_the_output_in_the_guides() {
-    for (guide, example, commands) in GUIDES.into_iter().chain(REFERENCES) {
+    for (guide, example, commands) in PAGES {
         let folder = tempfile::tempdir().unwrap();
         // The path at which Cargo puts the program of the reader's crate.
         let program = format!("target/release/{}", example.replace('_', "-"));
@@ -95,13 +73,12 @@ fn commands_print_the_output_in_the_guides() {
 }
 
 #[test]
-fn the_programs_that_the_guides_build_are_the_examples() {
+fn the_program_that_the_guide_builds_is_the_example() {
     let read = |file: &str| std::fs::read_to_string(project(file)).unwrap();
-    for (guide, example, _) in GUIDES {
-        let (guide, program) = (read(guide), read(&format!("examples/{example}.rs")));
-        let blocks = guide.split("```rust\n").skip(1).map(|rest| rest.split("```").next().unwrap());
-        let written: Vec<_> = blocks.flat_map(str::lines).filter(|line| !line.is_empty()).collect();
-        let program = program.lines().filter(|line| !line.is_empty() && !line.starts_with("//!"));
-        assert_eq!(written, program.collect::<Vec<_>>());
-    }
+    let guide = read("docs/guides/state-machine.md");
+    let blocks = guide.split("```rust\n").skip(1).map(|rest| rest.split("```").next().unwrap());
+    let written: Vec<_> = blocks.flat_map(str::lines).filter(|line| !line.is_empty()).collect();
+    let program = read("examples/primary_backup.rs");
+    let program = program.lines().filter(|line| !line.is_empty() && !line.starts_with("//!"));
+    assert_eq!(written, program.collect::<Vec<_>>());
 }
