@@ -208,8 +208,8 @@ fn the_workflow_of_the_guide_runs_a_users_program() {
 
     // This model has no saved findings.
     let arguments = input("arguments: ").replace(" --regression findings", "");
-    let arguments = arguments.replace("--for 30m", &night_of(500))
-        + " --seed 1 --without sync-before-send";
+    let arguments =
+        arguments.replace("--for 30m", &night_of(500)) + " --seed 1 --without sync-before-send";
     let mut run = step(&job, "action-run");
     run.env("CRATE", input("crate: ")).env("ARGUMENTS", arguments).env("ACCEPT_UNDECIDED", "false");
     let (code, outputs, summary) = ended(&job, &mut run);

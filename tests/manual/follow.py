@@ -64,7 +64,9 @@ class Reader:
         print(f"{time.monotonic() - start:6.1f} s  {command}", flush=True)
         has_failed = ended.returncode != 0
         if has_failed != bool(FAILURE.search(shown)) or not is_excerpt(shown, ended.stdout):
-            sys.exit(f"exit code {ended.returncode}, and this output:\n{ended.stdout}{ended.stderr}")
+            sys.exit(
+                f"exit code {ended.returncode}, and this output:\n{ended.stdout}{ended.stderr}"
+            )
         if "(bin " in ended.stderr and "warning" in ended.stderr:
             sys.exit(ended.stderr)
 

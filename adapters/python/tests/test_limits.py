@@ -116,3 +116,5 @@ def test_a_passed_regression_test_names_what_it_has_not_judged(run: Run) -> None
     run(1, LOAD, program.replace("1000", "3").replace("== 128", "< 0"))
     printed = run(0, "replay --regression findings --similar 4", program)
     assert "NOT JUDGED: sustained load that outlasts the longest timer; so this run may" in printed
+    night = "nightly --out out --for 9h --sequences 4 --similar 4 --regression findings"
+    assert "has not judged sustained load" in " ".join(run(3, night, program).split())

@@ -41,6 +41,7 @@ LOGS = {
     "1, [], 0, isr=[1], min_insync=1, quorum=1": "`Log.quorum` is 1, but must be None while",
     "1, [], 0, snapshot=3": "`Log.snapshot` is 3, but must be a pair",
     "1, [], 0, applied=3": "`Log.applied` is 3, but must be a pair",
+    "1, [], 0, applied=(3, 5)": "`Log.applied` is (3, 5), but must be a pair",
     "1, [], 0, applied=(-1, [])": "the length of `Log.applied` is -1,",
 }
 

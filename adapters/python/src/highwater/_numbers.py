@@ -1,7 +1,7 @@
 """The ranges of the numbers that Highwater accepts, and the errors for other numbers."""
 
 import reprlib
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass
 from typing import Any
 
@@ -70,10 +70,14 @@ def is_pair(value: object) -> bool:
     return isinstance(value, SEQUENCES) and len(value) == 2
 
 
+def is_applied(value: Any) -> bool:
+    return is_pair(value) and isinstance(value[1], Iterable)
+
+
 FLAG = Form(lambda it: isinstance(it, bool), "True or False")
 ENTRY = Form(is_pair, "a pair of an epoch and a value")
 SNAPSHOT_PAIR = Form(is_pair, "a pair of the last epoch and the length")
-APPLIED_PAIR = Form(is_pair, "a pair of the number of entries and their values")
+APPLIED_PAIR = Form(is_applied, "a pair of the number of entries and their values")
 WITH_ISR = Form(lambda it: it is not None, "given together with `isr`")
 WITHOUT_ISR = Form(lambda it: it is None, "None while `isr` is None")
 BESIDE_ISR = Form(WITHOUT_ISR.has, "None while `isr` is given")

@@ -49,9 +49,17 @@ pub(super) fn run<M: Checked>(
         }
     }
     did.extend(errors.iter().map(|why| format!("; {why}")));
+    let mut left_out = Vec::new();
     if tests.iter().any(Regression::is_cut_short) && (journal.proceed)() {
         let runs = counted(tests.iter().map(Regression::runs).sum::<u64>(), "similar run");
-        did.push_str(&format!("{PARTLY}time ran out after {runs}; raise --for"));
+        left_out.push(format!("time ran out after {runs}; raise --for"));
+    }
+    for test in ended(Exit::Clean) {
+        let checks = test.not_judged().into_iter();
+        left_out.extend(checks.map(|check| format!("{} has not judged {check}", name(test))));
+    }
+    if !left_out.is_empty() {
+        did.push_str(&format!("{PARTLY}{}", left_out.join("; ")));
     }
     let is_decided = errors.is_empty() && ended(Exit::Undecided).count() == 0;
     (if is_decided { journal.ending() } else { Ending::NotRun }, did)

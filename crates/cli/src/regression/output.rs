@@ -26,7 +26,7 @@ impl Regression {
 
     /// The checks that the saved run has skipped. The test can pass all the same, because a fix may cause that: for
     /// example, a load beside a long timer counts only if it stalls.
-    fn not_judged(&self) -> Vec<&str> {
+    pub(crate) fn not_judged(&self) -> Vec<&str> {
         let notices = self.picture.notices.iter();
         notices.filter_map(|it| it.heading.strip_prefix(NOT_JUDGED)).collect()
     }

@@ -227,7 +227,7 @@ impl<T: Hash, const N: usize> List<T, N> {
             }
             hasher.write_u64(word);
             before = items >> 56;
-            bits = bits - u64::BITS;
+            bits -= u64::BITS;
         }
         hasher.write_u64(before);
         true

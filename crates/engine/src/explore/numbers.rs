@@ -80,7 +80,7 @@ impl Numbers {
                 if child < end {
                     break;
                 }
-                parent = parent + SUMMED;
+                parent += SUMMED;
                 before = end;
             }
             while parent < self.len {
@@ -88,7 +88,7 @@ impl Numbers {
                 if child < end {
                     return Some(parent);
                 }
-                parent = parent + 1;
+                parent += 1;
                 before = end;
             }
             None

@@ -88,8 +88,8 @@ impl<M: Model> Tiers<M> {
         let mut group = index / GROUP;
         let mut tier = 0;
         while group.is_multiple_of(RARER) && tier + 1 < self.0.len() {
-            group = group / RARER;
-            tier = tier + 1;
+            group /= RARER;
+            tier += 1;
         }
         &*self.0[tier]
     }

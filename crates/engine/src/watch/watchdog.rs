@@ -186,16 +186,22 @@ fn watch_all() {
             }
             let taken = used.saturating_sub(running.used);
             let on_hang = slot.on_hang.get();
-            if let Some(listener) = on_hang
-                && running.seconds > limit.min(DISPENSABLE_SECONDS)
-            {
-                // From here on, other threads do the work, so the memory that they take is not this step's.
-                if running.seconds == limit.min(DISPENSABLE_SECONDS) + 1 {
-                    listener();
+            let given_up_at = limit.min(DISPENSABLE_SECONDS) + 1;
+            let takes_too_much = || {
+                if on_hang.is_some() && running.seconds > given_up_at {
+                    // Other threads have taken over, and their memory counts as taken too. They stop well before this.
+                    taken > ALLOWED_BYTES && !memory::has_room(4)
+                } else {
+                    fills_memory(taken, memory::available)
                 }
+            };
+            if let Some(listener) = on_hang
+                && running.seconds == given_up_at
+            {
+                listener();
             } else if on_hang.is_none() && running.seconds > limit {
                 slot.abandon(&mut step, &why);
-            } else if fills_memory(taken, memory::available) {
+            } else if takes_too_much() {
                 let why = format!(
                     "has not ended, and has taken {} MiB: it loops, or needs more memory",
                     taken >> 20

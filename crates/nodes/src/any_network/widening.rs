@@ -8,11 +8,11 @@ use highwater_engine::model::{Fixed, Model, Parameter};
 use serde_json::Value;
 use std::sync::Arc;
 
-/// The parameters that the change sets, each with its value in the given model.
 pub(super) struct Widening<N: Node> {
-    changed: Vec<(Parameter<Nodes<N>>, Value)>,
-    /// Those that the user has given, which keep that value.
-    fixed: Vec<(Parameter<Nodes<N>>, Value)>,
+    /// The parameters that it changes, each with its value before and after.
+    changes: Vec<(Parameter<Nodes<N>>, Value, Value)>,
+    /// Whether the user has given one of them. A part of the change could lose runs, so none of it is made then.
+    is_overruled: bool,
 }
 
 pub(super) fn widened<N: Node>(mut model: Nodes<N>) -> Nodes<N> {
@@ -23,32 +23,37 @@ pub(super) fn widened<N: Node>(mut model: Nodes<N>) -> Nodes<N> {
 impl<N: Node> Widening<N> {
     pub fn of(model: &Nodes<N>, fixed: &Fixed) -> Self {
         let wide = widened(model.clone());
-        let all = Nodes::parameters().into_iter().filter_map(|parameter| {
-            let value = parameter.get(model);
-            (value != parameter.get(&wide)).then_some((parameter, value))
+        let changes = Nodes::parameters().into_iter().filter_map(|parameter| {
+            let [before, after] = [model, &wide].map(|it| parameter.get(it));
+            (before != after).then_some((parameter, before, after))
         });
-        let (fixed, changed) = all.partition(|(parameter, _)| fixed.contains(parameter.name()));
-        Self { changed, fixed }
+        let changes: Vec<_> = changes.collect();
+        let is_overruled = changes.iter().any(|(it, ..)| fixed.contains(it.name()));
+        Self { changes, is_overruled }
     }
 
     pub fn applied(&self, model: &Nodes<N>) -> Nodes<N> {
-        with_values(widened(model.clone()), &self.fixed)
+        if self.is_overruled { model.clone() } else { widened(model.clone()) }
     }
 
-    pub fn undone(&self, model: &Nodes<N>) -> Nodes<N> {
-        with_values(model.clone(), &self.changed)
+    /// The changed parameters of a model, with their former values. Another configuration may have values of its own.
+    fn in_force(&self, model: &Nodes<N>) -> impl Iterator<Item = (&Parameter<Nodes<N>>, &Value)> {
+        let changes = self.changes.iter().filter(|(it, _, after)| it.get(model) == *after);
+        changes.map(|(parameter, before, _)| (parameter, before))
+    }
+
+    /// The model without the change, if that is valid.
+    pub fn undone(&self, model: &Nodes<N>) -> Option<Nodes<N>> {
+        let mut own = model.clone();
+        for (parameter, before) in self.in_force(model) {
+            parameter.set(&mut own, before).ok()?;
+        }
+        own.complete().is_ok().then_some(own)
     }
 
     /// The changed parameters, each after a comma.
     pub fn in_words(&self, model: &Nodes<N>) -> String {
-        let changed = self.changed.iter();
-        changed.map(|(it, _)| format!(", {} {}", it.option(), it.as_typed(model))).collect()
+        let words = |it: &Parameter<_>| format!(", {} {}", it.option(), it.as_typed(model));
+        self.in_force(model).map(|(parameter, _)| words(parameter)).collect()
     }
-}
-
-fn with_values<N: Node>(mut model: Nodes<N>, values: &[(Parameter<Nodes<N>>, Value)]) -> Nodes<N> {
-    for (parameter, value) in values {
-        parameter.set(&mut model, value).expect("the given model has this value");
-    }
-    model
 }

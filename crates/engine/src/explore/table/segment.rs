@@ -242,7 +242,7 @@ impl<N: Number> Segment<N> {
             if there == N::from(0) {
                 return true;
             }
-            slot = slot + 1;
+            slot += 1;
             moved = there + self.step;
         }
         // Undo: move all of them back.

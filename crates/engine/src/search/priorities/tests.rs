@@ -150,7 +150,7 @@ fn choices_agree_with_a_linear_scan() {
                     }
                 }
                 is_change = false;
-                turns = turns + 1;
+                turns += 1;
             }
             before = offered;
         }

@@ -145,7 +145,7 @@ situations! {
         |model| model.survives(Part::HungDisks);
     IdleDisk: "not_judged.a hung disk, because its node set no timer of 0 ticks",
         |model| model.is_responsive && model.checks(Part::HungDisks);
-    NoVictim: "not_judged.a gray failure, because the cluster could spare no node",
+    NoVictim: "not_judged.a gray failure, because it fitted no node that could be spared",
         |model| model.is_responsive;
     OpenChange: OPEN_CHANGE,
         |model| model.log.is_some();

@@ -35,12 +35,13 @@ pub(super) fn play(
         Prelude::Ready { whole, lacks_victim } => (whole, lacks_victim),
         Prelude::Ended(verdict) => return Ok((verdict, Outage::default())),
     };
+    let held = if lacks_victim { Verdict::NotJudged(Reason::NoVictim) } else { Verdict::Held };
     let outage = driver.outage();
     let workload = case.workload;
     let has_requests =
         workload != Workload::NoClients || driver.world().shared.clients.taken().next().is_some();
     if case.events().last() == Some(Event::Recover) && !has_requests {
-        return Ok((Verdict::Held, outage));
+        return Ok((held, outage));
     }
     driver.end_drift()?;
     let mut test = LivenessTest::new(driver, whole.as_deref());
@@ -54,8 +55,7 @@ pub(super) fn play(
         Verdict::Held if !outage.hung().is_empty() && !test.driver.has_hung() => {
             Verdict::NotJudged(Reason::IdleDisk)
         }
-        Verdict::Held if lacks_victim => Verdict::NotJudged(Reason::NoVictim),
-        Verdict::Held => Verdict::Held,
+        Verdict::Held => held,
         Verdict::NotJudged(reason) => Verdict::NotJudged(reason),
         Verdict::Violated(failure) => {
             let bounds = test.healthy.bounds;

@@ -64,7 +64,7 @@ pub(crate) enum Reason {
     SlowLeader,
     /// A damaged node may need an absent one for its repair.
     Damaged,
-    /// A gray failure has not happened, because the model can do without no node in that role.
+    /// A gray failure has not happened, because no node has that role and can be spared.
     NoVictim,
 
     // The limits of a case.
