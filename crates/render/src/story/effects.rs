@@ -91,14 +91,10 @@ impl<'p> Effects<'p> {
                 self.about(DECISION, actor, 0..0, if is_down { "is down" } else { "is up again" });
             }
         }
-        let epoch = new.cells.first().filter(|(name, _)| !name.is_empty());
-        // A deposed leader may be elected again before it has noticed anything.
-        let leads_anew =
-            new.looks.has(Look::Leads) && epoch.is_some() && epoch != old.cells.first();
-        let leads = turns(Look::Leads).or_else(|| leads_anew.then_some(true));
         // The facts of a model name its leader.
-        match leads.filter(|_| self.after.facts.is_empty()) {
+        match turns(Look::Leads).filter(|_| self.after.facts.is_empty()) {
             Some(true) => {
+                let epoch = new.cells.first().filter(|(name, _)| !name.is_empty());
                 let epoch = epoch.map_or(String::new(), |(name, it)| format!(" in {name} {it}"));
                 self.about(DECISION, actor, 0..0, &format!("leads{epoch}"));
             }
