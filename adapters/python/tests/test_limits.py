@@ -47,6 +47,7 @@ serve(Replica, "it", nodes=1, claims=["clients", "without-reads"], options=optio
 """
 
 LOAD = "search --ops 1..1 --stress steady-writes"
+NIGHT = "nightly --out out --for 9h --seed 0 --sequences 4 --stress steady-writes"
 
 
 @pytest.fixture
@@ -106,8 +107,7 @@ def test_many_values_end_or_are_refused(
 
 
 def test_a_night_names_the_timer_that_prevents_loads(run: Run, tmp_path: Path) -> None:
-    night = "nightly --out out --for 9h --sequences 4 --stress steady-writes"
-    assert 'the timer "flush" has 1000 ticks' in run(3, night, BATCHING.format(declared=""))
+    assert 'the timer "flush" has 1000 ticks' in run(3, NIGHT, BATCHING.format(declared=""))
     assert "has 1000 ticks" in (tmp_path / "out/summary.md").read_text()
 
 
@@ -116,5 +116,5 @@ def test_a_passed_regression_test_names_what_it_has_not_judged(run: Run) -> None
     run(1, LOAD, program.replace("1000", "3").replace("== 128", "< 0"))
     printed = run(0, "replay --regression findings --similar 4", program)
     assert "NOT JUDGED: sustained load that outlasts the longest timer; so this run may" in printed
-    night = "nightly --out out --for 9h --sequences 4 --similar 4 --regression findings"
+    night = f"{NIGHT} --similar 4 --regression findings"
     assert "has not judged sustained load" in " ".join(run(3, night, program).split())

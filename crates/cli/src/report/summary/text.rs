@@ -109,7 +109,7 @@ fn shortened(words: &str, letters: usize) -> String {
     let short = cut(words, letters);
     match short.rsplit_once(' ') {
         Some((whole, _)) if short != words => format!("{whole} …"),
-        _ => short.into(),
+        _ => short,
     }
 }
 
