@@ -181,7 +181,7 @@ fn merged_nights_have_all_counts_and_all_gaps() {
     for (shard, faults) in [(1, "+lose_disk=1"), (2, "crash")] {
         let options = format!("--shard {shard}/2 --faults {faults} {}", night_of(200));
         let night = format!("nightly --model isr:distributed --seed 0 --out {shard} {options}");
-        folder.command(&night).assert();
+        folder.run(&night, 0);
         let json: Value =
             serde_json::from_str(&folder.read(&format!("{shard}/summary.json"))).unwrap();
         tested += json["coverage"][0]["claims"]["responsive"].as_u64().unwrap();
