@@ -74,5 +74,6 @@ def test_runs_without_recovery_are_counted(highwater, examples):
 
 def test_the_first_leader_is_no_election(highwater, examples):
     explore = "explore --any-network --nodes 2 --operations write=1,decision=1 --json"
-    never = json.loads(highwater(0, explore, examples / "isr.py"))["never_reached"]
-    assert "a node truncates its log after two elections" in never
+    # Standard error follows the JSON.
+    result, _ = json.JSONDecoder().raw_decode(highwater(0, explore, examples / "isr.py"))
+    assert "a node truncates its log after two elections" in result["never_reached"]
