@@ -77,3 +77,8 @@ def test_the_first_leader_is_no_election(highwater, examples):
     # Standard error follows the JSON.
     result, _ = json.JSONDecoder().raw_decode(highwater(0, explore, examples / "isr.py"))
     assert "a node truncates its log after two elections" in result["never_reached"]
+
+
+def test_annotations_are_no_shared_variable(highwater, examples):
+    explore = "explore --any-network --nodes 2 --operations write=1,decision=1"
+    assert "own copy" not in highwater(0, explore, examples / "isr.py")

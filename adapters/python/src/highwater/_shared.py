@@ -150,7 +150,8 @@ class Shared:
         yield from zip(positional, reversed(function.__defaults__ or ()))
         yield from (function.__kwdefaults__ or {}).items()
         cells = zip(code.co_freevars, function.__closure__ or ())
-        yield from (it for it in cells if it[0] != "__class__")
+        # The compiler adds these two. They stand for the class, which is watched itself.
+        yield from (it for it in cells if it[0] not in {"__class__", "__classdict__"})
         yield from self.attributes(file, function.__name__, function)
 
     def attributes(self, file: str, name: str, owner: Any) -> Iterator[Part]:
