@@ -1,7 +1,7 @@
 //! A clean result fits a screen, and names each fault that it has not tried.
 
 use crate::support::command::{Folder, Printed, night_of, run};
-use serde_json::Value;
+use serde_json::{Value, json};
 
 /// A search, a proof, a plain exploration and a night.
 fn commands() -> [String; 4] {
@@ -172,6 +172,27 @@ fn a_gray_failure_without_a_victim_is_no_test() {
     let text = run(search, 0).words();
     assert!(text.contains("NOT JUDGED in 10 sequences: a gray failure"), "{text}");
     assert!(!text.contains("responsive in"), "{text}");
+}
+
+#[test]
+fn a_routinely_skipped_check_is_in_the_summary_once_it_is_skipped_often() {
+    let folder = Folder::new();
+    let mut json = folder.run("search --model isr:distributed --sequences 200 --json", 0).json();
+    json["coverage"]["invariants"]["recovery"]["tested"] = 100.into();
+    json["coverage"]["claims"]["failover"] = 10.into();
+    json["coverage"]["claims"]["responsive"] = 30.into();
+    for (check, most_omitted) in [
+        ("recovery, which most guided runs leave out to save time", 50),
+        ("failover, because too few nodes would be left, or none may crash", 10),
+        ("a damaged node, because some node was absent", 30),
+    ] {
+        for skipped in [most_omitted, most_omitted + 1] {
+            json["coverage"]["not_judged"] = json!({check: skipped});
+            folder.write("search.json", json.to_string());
+            let text = folder.run("report merge search.json", 0).words();
+            assert_eq!(text.contains("NOT JUDGED"), skipped > most_omitted, "{skipped}: {text}");
+        }
+    }
 }
 
 #[test]

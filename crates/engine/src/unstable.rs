@@ -2,6 +2,7 @@
 
 use crate::panel::Story;
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 
 /// What reports ask only of nodes. [`Checked::unstable_hooks`](crate::model::Checked::unstable_hooks) returns it.
 pub trait Hooks {
@@ -17,8 +18,9 @@ pub struct TestScope {
     pub faults: Vec<String>,
     /// What no run has. The riskiest comes first.
     pub gaps: Vec<Gap>,
-    /// The checks that every search skips in some runs, by their names in its coverage.
-    pub routinely_skipped: Vec<String>,
+    /// The checks that every search skips in some runs, each with the invariant or claim that the other runs test. All
+    /// have their names in the coverage.
+    pub routinely_skipped: BTreeMap<String, String>,
     /// Whether `explore --any-network` accepts the model.
     pub can_be_proved: bool,
 }

@@ -385,6 +385,8 @@ impl LogWatch {
         }
     }
 
+    /// These checks can violate `stale-epoch-rejection`, but do not count as tests of it. Otherwise they would hide that
+    /// no message has had a stale leader epoch.
     #[inline(never)]
     fn check_further_epochs(
         &mut self,
@@ -396,7 +398,6 @@ impl LogWatch {
             situations.note_epochs(&step.sighting);
         }
         let Some(ghost) = &mut self.further_epochs else { return };
-        // Only a stale leader epoch counts as a test. Otherwise these epochs would hide that no message has one.
         if let Some(evidence) = ghost.check(step, &self.logs) {
             self.checker.report(PropertyId::StaleEpochRejection, evidence, findings);
         }

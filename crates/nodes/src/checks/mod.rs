@@ -24,7 +24,7 @@ pub(crate) use hints::hint;
 pub(crate) use names::NodeNames;
 pub(crate) use own::FREE;
 pub(crate) use situations::{
-    OPEN_CHANGE, ROUTINELY_SKIPPED, SITUATIONS, counter_of, situation_bits, situations,
+    OPEN_CHANGE, SITUATIONS, counter_of, routinely_skipped, situation_bits, situations,
     situations_of_proofs,
 };
 

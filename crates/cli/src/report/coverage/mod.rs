@@ -142,17 +142,12 @@ impl Coverage {
         Self { test_scope: Some(scope), ..self }
     }
 
-    /// Whether the check of this counter was skipped in many of the sequences that could have had it.
-    pub fn is_mostly_skipped(&self, name: &str) -> bool {
-        let skipped = self.not_judged().get(name).copied().unwrap_or(0);
-        let held = |claim: Claim| self.counter(claim.counter()).unwrap_or(0);
-        if name.starts_with(PropertyId::Recovery.name()) {
-            let recovery = self.invariants.get(PropertyId::Recovery.name());
-            recovery.is_some_and(|it| 2 * skipped > it.tested)
-        } else if Claim::NO_FAILOVER.ends_with(name) {
-            skipped > held(Claim::Failover)
-        } else {
-            skipped > held(Claim::Responsive)
+    /// Whether so many sequences without this invariant or claim are too many to omit from a summary.
+    pub fn is_often_skipped(&self, check: &str, skipped: u64) -> bool {
+        match self.invariants.get(check) {
+            // Users expect an invariant in every run, so a third is many.
+            Some(invariant) => skipped > invariant.tested / 2,
+            None => skipped > self.claims().get(check).copied().unwrap_or(0),
         }
     }
 

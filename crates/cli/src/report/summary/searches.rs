@@ -67,8 +67,8 @@ impl Summary {
         let scope = coverage.scope();
         for (name, &count) in coverage.not_judged().iter().filter(|(_, count)| **count > 0) {
             let what = &*counter_in_words(name);
-            if scope.routinely_skipped.iter().any(|it| it == name)
-                && !coverage.is_mostly_skipped(name)
+            if let Some(check) = scope.routinely_skipped.get(name)
+                && !coverage.is_often_skipped(check, count)
             {
                 self.detail(format!("NOT JUDGED in {}: {what}", counted(count, "sequence")));
                 continue;

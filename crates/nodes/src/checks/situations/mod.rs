@@ -3,7 +3,7 @@
 mod table;
 
 pub(crate) use table::{
-    OPEN_CHANGE, ROUTINELY_SKIPPED, SITUATIONS, counter_of, situation_bits, situations,
+    OPEN_CHANGE, SITUATIONS, counter_of, routinely_skipped, situation_bits, situations,
     situations_of_proofs,
 };
 
@@ -50,7 +50,7 @@ pub(crate) struct Situations {
     has_restarted: Set<Id>,
     /// The HW, and the epoch of the node that has raised it last.
     commit: (u32, LeaderEpoch),
-    /// The latest epoch in which a node has led, and how often that has changed.
+    /// The latest epoch in which a node has led, and the number of elections since the first leader.
     elections: (Option<LeaderEpoch>, u8),
 }
 

@@ -8,6 +8,7 @@ use crate::world::Simulator;
 use crate::world::setup::Part;
 use highwater_base::text::lasting;
 use highwater_engine::vocabulary::Claim;
+use highwater_invariants::PropertyId;
 use std::collections::BTreeMap;
 use std::sync::{Mutex, PoisonError};
 
@@ -151,16 +152,21 @@ situations! {
         |model| model.log.is_some();
 }
 
-/// The counters of the checks that a search skips by its own choice, or where no protocol could pass them.
-pub(crate) const ROUTINELY_SKIPPED: [&str; 7] = [
-    SITUATIONS[Situation::WithoutRecovery as usize],
-    SITUATIONS[Situation::TooFewLeft as usize],
-    SITUATIONS[Situation::TooFewHealthy as usize],
-    SITUATIONS[Situation::OneWayLeader as usize],
-    SITUATIONS[Situation::SlowLeader as usize],
-    SITUATIONS[Situation::Damaged as usize],
-    SITUATIONS[Situation::NoVictim as usize],
-];
+/// The checks that a search skips by its own choice, or where no protocol could pass them. Each has the invariant or
+/// the claim that the other runs test.
+pub(crate) fn routinely_skipped() -> BTreeMap<String, String> {
+    let all = [
+        (Situation::WithoutRecovery, PropertyId::Recovery.name()),
+        (Situation::TooFewLeft, Claim::Failover.name()),
+        (Situation::TooFewHealthy, Claim::Responsive.name()),
+        (Situation::OneWayLeader, Claim::Responsive.name()),
+        (Situation::SlowLeader, Claim::Responsive.name()),
+        (Situation::Damaged, Claim::Responsive.name()),
+        (Situation::NoVictim, Claim::Responsive.name()),
+    ];
+    let name_of = |it: Situation| SITUATIONS[it as usize].trim_start_matches("not_judged.");
+    all.into_iter().map(|(skipped, tested)| (name_of(skipped).into(), tested.into())).collect()
+}
 
 /// The bit of a situation that shows how far a proof reaches. Searches do not count it.
 pub(super) const LATE_TRUNCATION: usize = 63;

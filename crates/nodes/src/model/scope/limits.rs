@@ -1,6 +1,7 @@
 //! The limits within which the faults and the claims of a model are tested.
 
 use super::{Risk, Topic};
+use crate::api::faults::Attribute;
 use crate::progress::plan::Stress;
 use crate::progress::report::remedy;
 use crate::progress::{Bounds, Timeout};
@@ -71,9 +72,10 @@ pub(super) fn of_losses(simulator: Simulator<'_>) -> Vec<String> {
 
 /// The other limits that are below the size of the cluster, as in `crash=1`.
 fn of_other_faults(simulator: Simulator<'_>) -> Vec<String> {
-    let others = [Fault::Pause, Fault::Crash, Fault::TornWrite, Fault::Corruption, Fault::IoError];
-    let limits = others.map(|it| (it.name(), simulator.faults.most(it, simulator.nodes)));
-    let limits = limits.iter().filter(|(_, most)| (1..simulator.nodes).contains(most));
+    let limits = Fault::with(Attribute::HitsNodes)
+        .filter(|it| !matches!(it, Fault::PowerLoss | Fault::LoseDisk))
+        .map(|it| (it.name(), simulator.faults.most(it, simulator.nodes)))
+        .filter(|(_, most)| (1..simulator.nodes).contains(most));
     limits.map(|(name, most)| format!("{name}={most}")).collect()
 }
 

@@ -5,7 +5,7 @@ mod faults;
 mod limits;
 mod options;
 
-use crate::checks::ROUTINELY_SKIPPED;
+use crate::checks::routinely_skipped;
 use crate::{Node, Nodes, any_network};
 use highwater_base::sort;
 use highwater_engine::unstable::{Gap, TestScope};
@@ -30,11 +30,10 @@ pub(super) fn of<N: Node>(model: &Nodes<N>, is_search: bool) -> TestScope {
     let limits = limits::of(model, is_search).into_iter();
     gaps.extend(limits.map(|(risk, (topic, reason))| (risk, Gap::new(topic).because(reason))));
     sort::by_key(&mut gaps, |&(risk, _)| risk);
-    let skipped = ROUTINELY_SKIPPED.iter().filter_map(|it| it.split_once('.'));
     TestScope {
         faults: faults::tried(model),
         gaps: gaps.into_iter().map(|(_, gap)| gap).collect(),
-        routinely_skipped: skipped.map(|(_, name)| name.into()).collect(),
+        routinely_skipped: routinely_skipped(),
         can_be_proved: any_network::accepts(model),
     }
 }
