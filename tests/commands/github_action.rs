@@ -206,15 +206,17 @@ fn the_workflow_of_the_guide_runs_a_users_program() {
     install.env("CRATE", "nowhere").assert().code(2);
     install.env("CRATE", input("crate: ")).assert().code(0);
 
-    // This model has no saved findings.
-    let arguments = input("arguments: ").replace(" --regression findings", "");
-    let arguments =
-        arguments.replace("--for 30m", &night_of(500)) + " --seed 1 --without sync-before-send";
+    let bug = "--seed 1 --without sync-before-send";
+    let mut search = limited(example::program("fixed_leader"));
+    search.arg("search").args(bug.split(' ')).current_dir(job.path().join("repository"));
+    search.assert().code(1);
+    let arguments = input("arguments: ").replace("--for 30m", &format!("{} {bug}", night_of(500)));
     let mut run = step(&job, "action-run");
     run.env("CRATE", input("crate: ")).env("ARGUMENTS", arguments).env("ACCEPT_UNDECIDED", "false");
     let (code, outputs, summary) = ended(&job, &mut run);
     assert!(code == 1 && summary.starts_with("## Highwater: violated\n"), "{code} {summary}");
     assert!(summary.contains("\nsequenceDiagram\n"), "{summary}");
+    assert!(summary.contains("0 of 1 scenario passed"), "{summary}");
     for name in ["summary.md", "index.html", "findings"] {
         assert!(artifact(&outputs).join(name).exists(), "{name}");
     }

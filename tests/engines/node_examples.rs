@@ -84,6 +84,7 @@ fn correct_protocols_are_clean_on_any_number_of_threads() {
 fn small_explorations_are_exhausted() {
     let cases = [
         ("abd", "--symmetry --operations deliver,write=1,read=1"),
+        ("fixed_leader", ""),
         (
             "raft",
             "--symmetry --nodes 2 --operations deliver,write=2,timeout=1,power_loss=1,restart",
@@ -92,7 +93,7 @@ fn small_explorations_are_exhausted() {
         ("multi_paxos", "--nodes 2 --operations deliver,write=1,timeout=1"),
         ("viewstamped", "--operations deliver,write=1,read=1"),
     ];
-    for (name, options) in cases.into_iter().skip(sized(1, 0)) {
+    for (name, options) in cases.into_iter().skip(sized(2, 0)) {
         let (json, exit) = run(name, &format!("explore {options}"));
         assert_eq!((exit, &json["verdict"]), (0, &"exhausted".into()), "{name}");
     }
@@ -106,6 +107,7 @@ fn correct_protocols_answer_all_requests() {
         ("raft", "--nodes 2 --operations deliver,write=1,read=1,timeout=1"),
         ("multi_paxos", "--nodes 2 --operations deliver,write=1,read=1,timeout=1"),
         ("viewstamped", "--operations deliver,write=1,read=1"),
+        ("fixed_leader", ""),
     ] {
         let (json, exit) = run(name, &format!("live {options}"));
         assert_eq!((exit, &json["verdict"]), (0, &"clean".into()), "{name}: {json}");
