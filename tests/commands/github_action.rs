@@ -216,7 +216,10 @@ fn the_workflow_of_the_guide_runs_a_users_program() {
     let (code, outputs, summary) = ended(&job, &mut run);
     assert!(code == 1 && summary.starts_with("## Highwater: violated\n"), "{code} {summary}");
     assert!(summary.contains("\nsequenceDiagram\n"), "{summary}");
+    // Either stage alone would give that verdict.
     assert!(summary.contains("0 of 1 scenario passed"), "{summary}");
+    let night = fs::read_to_string(artifact(&outputs).join("summary.md")).unwrap();
+    assert!(night.contains("from the stage `search`"), "{night}");
     for name in ["summary.md", "index.html", "findings"] {
         assert!(artifact(&outputs).join(name).exists(), "{name}");
     }
