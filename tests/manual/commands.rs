@@ -181,7 +181,7 @@ const SEVERAL_MACHINES: &[(Ends, &str)] = &[
     (Elsewhere, "ssh root@node-0 journalctl --follow --unit highwater@0"),
     (
         Elsewhere,
-        "highwater explore --model kraft:kip-966 --hosts /etc/highwater/hosts --process 3 --bind 0.0.0.0:2101 --disk states",
+        "highwater explore --model kraft:kip-966 --hosts /etc/highwater/hosts --process 3 --bind 10.0.0.3:2101 --disk states",
     ),
     (With(1), "highwater search --keep-going --sequences 20000 --shard 1/2 --json > a.json"),
     (With(1), "highwater search --keep-going --sequences 20000 --shard 2/2 --json > b.json"),

@@ -25,7 +25,7 @@ impl Hosts {
     ///
     /// # Errors
     /// If the file is unreadable or invalid, or if the process would accept remote connections without an explicit
-    /// `bind`.
+    /// `bind`, or could not accept those that it needs.
     pub fn read(process: usize, file: &Path, bind: Option<SocketAddr>) -> Result<Self, BadHosts> {
         let name = file.display();
         let text = highwater_base::input::read(file)
@@ -53,19 +53,39 @@ impl Hosts {
             };
             return Err(BadHosts(format!("{name} has {known}, and no process {process}")));
         };
-        let bind = bind.map_or_else(|| loopback(own), Ok)?;
+        let callers = &addresses[process + 1..];
+        let bind = bind.map_or_else(|| loopback(own, callers, &resolve), Ok)?;
         Ok(Self { process, addresses, bind })
     }
 }
 
-/// The address, if it is a loopback address.
-fn loopback(own: &str) -> Result<SocketAddr, BadHosts> {
-    let found = own.to_socket_addrs().map_err(|error| {
+type Resolve<'r> = &'r dyn Fn(&str) -> std::io::Result<Vec<SocketAddr>>;
+
+fn resolve(address: &str) -> std::io::Result<Vec<SocketAddr>> {
+    address.to_socket_addrs().map(Iterator::collect)
+}
+
+/// The address, if it is a loopback address. `callers` are the processes that connect to it.
+fn loopback(own: &str, callers: &[String], resolve: Resolve<'_>) -> Result<SocketAddr, BadHosts> {
+    let found = resolve(own).map_err(|error| {
         BadHosts(format!("{own}: the address of this process is unknown: {error}"))
     })?;
-    let found: Vec<_> = found.collect();
-    let is_here = |address: &&SocketAddr| address.ip().to_canonical().is_loopback();
-    found.iter().find(is_here).copied().ok_or_else(|| {
+    let here =
+        |all: &[SocketAddr]| all.iter().find(|it| it.ip().to_canonical().is_loopback()).copied();
+    let is_remote = |caller: &&String| resolve(caller).ok().and_then(|all| here(&all)).is_none();
+    // An address that is typed as such may be the end of a tunnel.
+    if let Some(bind) = here(&found)
+        .filter(|_| own.parse::<SocketAddr>().is_err() && !own.starts_with("localhost:"))
+        && let Some(caller) = callers.iter().find(is_remote)
+    {
+        return Err(BadHosts(format!(
+            "{own}: this name means {} here, as /etc/hosts often says of a machine's own name, so {caller} cannot \
+             connect; if you trust the network, add --bind ADDRESS:{}, with this machine's address in it",
+            bind.ip(),
+            bind.port()
+        )));
+    }
+    here(&found).ok_or_else(|| {
         let any = found.first().map_or(IpAddr::from([0, 0, 0, 0]), SocketAddr::ip);
         let port = found.first().map_or(0, SocketAddr::port);
         let bind = SocketAddr::new(any, port);
@@ -130,6 +150,23 @@ pub(super) mod tests {
         }
         let error = read(0, "127.0.0.1:1\n127.0.0.1:1", None).unwrap_err();
         assert_eq!(error, "/hosts, line 2: 127.0.0.1:1 is listed twice");
+    }
+
+    #[test]
+    fn a_name_that_other_machines_cannot_reach_gets_a_hint() {
+        let as_debian =
+            |address: &str| Ok(vec![address.replace("here", "127.0.1.1").parse().unwrap()]);
+        let bind = |own, callers: &[&str]| {
+            let callers: Vec<_> = callers.iter().map(|&it| it.to_owned()).collect();
+            loopback(own, &callers, &as_debian).map(|it| it.to_string())
+        };
+        let hint = bind("here:1", &["here:2", "192.0.2.7:1"]).unwrap_err().to_string();
+        assert!(hint.contains("means 127.0.1.1") && hint.contains("--bind ADDRESS:1"), "{hint}");
+        for (own, callers) in
+            [("here:1", &[][..]), ("here:1", &["here:2"]), ("127.0.1.1:1", &["192.0.2.7:1"])]
+        {
+            assert_eq!(bind(own, callers).unwrap(), "127.0.1.1:1");
+        }
     }
 
     #[test]
