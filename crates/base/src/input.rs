@@ -1,5 +1,6 @@
-//! Reads text from a file or standard input, plain or gzip, with or without a byte-order mark.
+//! Reads text from a file or standard input: plain or gzip, and UTF-8 or, after a byte-order mark, UTF-16.
 
+use encoding_rs_io::DecodeReaderBytesBuilder;
 use flate2::Compression;
 use flate2::read::MultiGzDecoder;
 use flate2::write::GzEncoder;
@@ -20,29 +21,34 @@ pub fn name(path: &Path) -> &Path {
 
 /// Reads a text file, or standard input if `path` is `-`.
 ///
-/// Gzip is decompressed, whatever the file is called, and a byte-order mark is removed. Single carriage returns become
-/// line feeds.
+/// Gzip is decompressed, whatever the file is called. Single carriage returns become line feeds.
 ///
 /// # Errors
-/// If the file cannot be read, its gzip data are damaged, it is not UTF-8, or it is larger than [`BYTES_MAX`]. The kind
+/// If the file cannot be read, its gzip data are damaged, it is not text, or it is larger than [`BYTES_MAX`]. The kind
 /// is [`ErrorKind::OutOfMemory`] if memory does not suffice.
 pub fn read(path: &Path) -> Result<String> {
     text(bytes(path)?)
 }
 
-/// Like [`read`], but the bytes need not be UTF-8.
+/// Like [`read`], but bytes that are not UTF-8 stay as they are.
 ///
 /// # Errors
 /// As for [`read`].
 pub fn bytes(path: &Path) -> Result<Vec<u8>> {
-    let bytes = if path == Path::new("-") {
-        limited(std::io::stdin().lock(), 0, BYTES_MAX)?
-    } else {
-        let file = File::open(path)?;
-        let length = file.metadata()?.len();
-        limited(file, length, BYTES_MAX)?
-    };
-    unwrapped(bytes, BYTES_MAX)
+    if path == Path::new("-") {
+        return unpacked(std::io::stdin().lock(), 0, BYTES_MAX);
+    }
+    let file = File::open(path)?;
+    let length = file.metadata()?.len();
+    unpacked(file, length, BYTES_MAX)
+}
+
+/// Like [`read`], for the content of a file that is not gzip.
+///
+/// # Errors
+/// If it is not text, with the line and column.
+pub fn decode(content: &[u8]) -> Result<String> {
+    text(decoded(content, content.len() as u64, BYTES_MAX)?)
 }
 
 /// Returns the new content of an existing file: `text`, compressed if the file is a gzip file.
@@ -60,32 +66,27 @@ pub fn packed_like(file: &Path, text: String) -> Result<Vec<u8>> {
     gzip.finish()
 }
 
-fn unwrapped(bytes: Vec<u8>, bytes_max: u64) -> Result<Vec<u8>> {
-    let mut bytes = bytes;
-    if bytes.starts_with(&GZIP) {
-        bytes =
-            limited(MultiGzDecoder::new(&bytes[..]), 0, bytes_max).map_err(|error| match error
-                .kind()
-            {
-                ErrorKind::FileTooLarge | ErrorKind::OutOfMemory => error,
-                kind => Error::new(kind, format!("the gzip is damaged or cut off: {error}")),
-            })?;
+fn unpacked(mut from: impl Read, length: u64, bytes_max: u64) -> Result<Vec<u8>> {
+    let mut beginning = Vec::new();
+    from.by_ref().take(GZIP.len() as u64).read_to_end(&mut beginning)?;
+    let whole = beginning.chain(from);
+    if beginning != GZIP {
+        return decoded(whole, length, bytes_max);
     }
-    if let [0xff, 0xfe, ..] | [0xfe, 0xff, ..] | [0, 1..=255, ..] | [1..=255, 0, ..] = bytes[..] {
-        let remedy = "convert it first, as with `iconv -f UTF-16 -t UTF-8 FILE`";
-        return Err(invalid(format!("the text is UTF-16, but UTF-8 is expected: {remedy}")));
-    }
-    if bytes.starts_with(&[0xef, 0xbb, 0xbf]) {
-        bytes.drain(..3);
-    }
+    decoded(MultiGzDecoder::new(whole), 0, bytes_max).map_err(|error| match error.kind() {
+        ErrorKind::FileTooLarge | ErrorKind::OutOfMemory => error,
+        kind => Error::new(kind, format!("the gzip is damaged or cut off: {error}")),
+    })
+}
+
+fn decoded(from: impl Read, length: u64, bytes_max: u64) -> Result<Vec<u8>> {
+    // UTF-8 passes unchanged, so that an invalid byte gets an error, and no replacement.
+    let from = DecodeReaderBytesBuilder::new().utf8_passthru(true).strip_bom(true).build(from);
+    let mut bytes = limited(from, length, bytes_max)?;
     if bytes.contains(&b'\r') && !bytes.contains(&b'\n') {
         bytes.iter_mut().filter(|byte| **byte == b'\r').for_each(|byte| *byte = b'\n');
     }
     Ok(bytes)
-}
-
-fn invalid(reason: String) -> Error {
-    Error::new(ErrorKind::InvalidData, reason)
 }
 
 /// Converts the result of [`bytes`] to text.
@@ -98,7 +99,8 @@ pub fn text(bytes: Vec<u8>) -> Result<String> {
         let line = before.iter().filter(|byte| **byte == b'\n').count() + 1;
         let column = before.iter().rev().take_while(|byte| **byte != b'\n').count() + 1;
         let remedy = "convert it first, as with `iconv -f WINDOWS-1252 -t UTF-8 FILE`";
-        invalid(format!("line {line}, column {column} is not UTF-8: {remedy}"))
+        let reason = format!("line {line}, column {column} is not UTF-8: {remedy}");
+        Error::new(ErrorKind::InvalidData, reason)
     })
 }
 
@@ -120,8 +122,8 @@ fn limited(from: impl Read, length: u64, bytes_max: u64) -> Result<Vec<u8>> {
 mod tests {
     use super::*;
 
-    fn decode(bytes: Vec<u8>, bytes_max: u64) -> Result<String> {
-        text(unwrapped(bytes, bytes_max)?)
+    fn decode(bytes: impl AsRef<[u8]>, bytes_max: u64) -> Result<String> {
+        text(unpacked(bytes.as_ref(), 0, bytes_max)?)
     }
 
     fn packed(bytes: &[u8]) -> Vec<u8> {
@@ -134,7 +136,12 @@ mod tests {
     fn text_is_the_same_in_every_wrapping() {
         let (plain, marked) = ("größe 😀\n", "\u{feff}größe 😀\n".as_bytes());
         let twice = [packed("größe ".as_bytes()), packed("😀\n".as_bytes())].concat();
-        for bytes in [plain.as_bytes().to_vec(), packed(marked), marked.to_vec(), twice] {
+        let [little, big] = [u16::to_le_bytes, u16::to_be_bytes]
+            .map(|order| "\u{feff}größe 😀\n".encode_utf16().flat_map(order).collect::<Vec<_>>());
+        let others = [packed(&little), little, big];
+        for bytes in
+            [plain.into(), packed(marked), marked.to_vec(), twice].into_iter().chain(others)
+        {
             assert_eq!(decode(bytes, BYTES_MAX).unwrap(), plain);
         }
         let folder = tempfile::tempdir().unwrap();
@@ -149,31 +156,22 @@ mod tests {
 
     #[test]
     fn carriage_returns_end_lines() {
-        assert_eq!(decode(b"a\rb\r".to_vec(), BYTES_MAX).unwrap(), "a\nb\n");
-        assert_eq!(decode(b"a\r\nb\r\n".to_vec(), BYTES_MAX).unwrap(), "a\r\nb\r\n");
+        assert_eq!(decode(b"a\rb\r", BYTES_MAX).unwrap(), "a\nb\n");
+        assert_eq!(decode(b"a\r\nb\r\n", BYTES_MAX).unwrap(), "a\r\nb\r\n");
     }
 
     #[test]
     fn other_encodings_are_refused_with_a_remedy() {
-        let units = |order: fn(u16) -> [u8; 2], text: &str| -> Vec<u8> {
-            text.encode_utf16().flat_map(order).collect()
-        };
-        for text in ["\u{feff}{}", "{}"] {
-            for order in [u16::to_le_bytes, u16::to_be_bytes] {
-                let why = decode(units(order, text), BYTES_MAX).unwrap_err().to_string();
-                assert!(why.contains("UTF-16") && why.contains("iconv"), "{why}");
-            }
-        }
-        let why = decode(b"a\nb\nM\xfcnchen\n".to_vec(), BYTES_MAX).unwrap_err().to_string();
+        let why = decode(b"a\nb\nM\xfcnchen\n", BYTES_MAX).unwrap_err().to_string();
         assert!(why.contains("line 3, column 2 is not UTF-8") && why.contains("iconv"), "{why}");
     }
 
     #[test]
     fn damage_and_size_are_errors() {
         let gzip = packed(&[b'a'; 1000]);
-        let cut = decode(gzip[..gzip.len() - 9].to_vec(), BYTES_MAX).unwrap_err();
+        let cut = decode(&gzip[..gzip.len() - 9], BYTES_MAX).unwrap_err();
         assert!(cut.to_string().contains("damaged or cut off"), "{cut}");
-        assert_eq!(decode(gzip.clone(), 999).unwrap_err().kind(), ErrorKind::FileTooLarge);
+        assert_eq!(decode(&gzip, 999).unwrap_err().kind(), ErrorKind::FileTooLarge);
         assert_eq!(decode(gzip, 1000).unwrap().len(), 1000);
     }
 }

@@ -1,10 +1,8 @@
 //! Reads golden runs.
 
-use flate2::read::MultiGzDecoder;
-use highwater_engine::scenario::{Location, ScenarioError};
+use highwater_engine::scenario::{Location, ScenarioError, text_in};
 use serde::Deserialize;
 use serde_json::Value;
-use std::io::Read;
 use std::path::Path;
 
 /// One golden run of a reference, from one line of a file.
@@ -103,18 +101,9 @@ impl GoldenFile {
     /// Reads a file, plain or gzip (told by its first bytes).
     ///
     /// # Errors
-    /// A file that cannot be read, is corrupt gzip, is not UTF-8, or holds no line.
+    /// A file that cannot be read, is corrupt gzip, is not text, or holds no line.
     pub fn read(file: &Path) -> Result<Self, ScenarioError> {
-        let bytes = std::fs::read(file).map_err(|error| ScenarioError::unreadable(file, &error))?;
-        let bytes = if bytes.starts_with(&[0x1f, 0x8b]) { unzip(file, &bytes)? } else { bytes };
-        let text = String::from_utf8(bytes).map_err(|error| {
-            let index = error.utf8_error().valid_up_to();
-            ScenarioError::new(file, Location::of_byte(error.as_bytes(), index), "not UTF-8")
-        })?;
-        let text = match text.strip_prefix('\u{feff}') {
-            Some(rest) => rest.to_owned(),
-            None => text,
-        };
+        let text = text_in(file)?;
         if text.trim().is_empty() {
             return Err(ScenarioError::new(file, Location::default(), "the file is empty"));
         }
@@ -135,14 +124,4 @@ impl GoldenFile {
         let (_, line) = self.lines().next()?;
         serde_json::from_str(line).ok().map(|OnlyFormat { format }| format)
     }
-}
-
-fn unzip(file: &Path, bytes: &[u8]) -> Result<Vec<u8>, ScenarioError> {
-    let mut plain = Vec::new();
-    MultiGzDecoder::new(bytes).read_to_end(&mut plain).map_err(|error| {
-        let reason =
-            format!("corrupt or truncated gzip after {} plain bytes: {error}", plain.len());
-        ScenarioError::new(file, Location::default(), reason)
-    })?;
-    Ok(plain)
 }

@@ -6,7 +6,7 @@ mod nightly;
 
 use crate::lab::{Exit, Failed, Lab};
 use clap::{Args, Subcommand};
-use highwater_engine::scenario::{ScenarioError, parse_json, text_of};
+use highwater_engine::scenario::{ScenarioError, parse_json, text_in, text_of};
 use serde::de::DeserializeOwned;
 use std::path::Path;
 
@@ -49,6 +49,5 @@ impl Report {
 
 /// Reads the JSON result of an earlier run.
 fn read<T: DeserializeOwned>(file: &Path) -> Result<T, ScenarioError> {
-    let bytes = std::fs::read(file).map_err(|error| ScenarioError::unreadable(file, &error))?;
-    parse_json(file, text_of(file, &bytes)?)
+    parse_json(file, &text_of(file, text_in(file)?.as_bytes())?)
 }

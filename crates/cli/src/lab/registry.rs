@@ -156,7 +156,7 @@ impl Lab {
         bytes: &[u8],
     ) -> Result<&AnyRegistration, ScenarioError> {
         let text = highwater_engine::scenario::text_of(file, bytes)?;
-        let heading = Heading::of(text);
+        let heading = Heading::of(&text);
         if let Some(model) = self.models.iter().find(|model| model.has_written(&heading)) {
             return Ok(model);
         }
@@ -172,7 +172,7 @@ impl Lab {
         if self.name == Some("highwater") {
             why.push_str(". A finding of --program or --kafka needs that option again");
         }
-        Err(highwater_engine::scenario::error_at(file, text, "model", why))
+        Err(highwater_engine::scenario::error_at(file, &text, "model", why))
     }
 }
 

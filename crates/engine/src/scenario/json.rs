@@ -20,14 +20,12 @@ pub fn text_in(file: &Path) -> Result<String, ScenarioError> {
     input::read(file).map_err(|error| ScenarioError::unreadable(file, &error))
 }
 
-/// Decodes the text of a file, which must be UTF-8 and not empty.
-pub fn text_of<'b>(file: &Path, bytes: &'b [u8]) -> Result<&'b str, ScenarioError> {
-    let text = std::str::from_utf8(bytes).map_err(|error| {
-        let place = Location::of_byte(bytes, error.valid_up_to());
-        ScenarioError::new(file, place, "not UTF-8")
-    })?;
-    // Editors on Windows begin a file with a byte order mark.
-    let text = text.strip_prefix('\u{feff}').unwrap_or(text);
+/// Decodes the content of a file by [`input::decode`].
+///
+/// # Errors
+/// It is not text, or it is empty.
+pub fn text_of(file: &Path, bytes: &[u8]) -> Result<String, ScenarioError> {
+    let text = input::decode(bytes).map_err(|error| ScenarioError::unreadable(file, &error))?;
     if text.trim().is_empty() {
         return Err(ScenarioError::new(file, Location::of_byte(bytes, 0), "the file is empty"));
     }

@@ -57,14 +57,14 @@ impl<M: Checked> ScenarioFile<M> {
         resolved.map_err(|problem| {
             let namesake = text.parse().ok().and_then(|json| of_a_namesake(model, &json));
             let (path, reason) = namesake.map_or(problem, |why| (Path::field("model"), why));
-            ScenarioError::new(file, Location::in_json(text, &path), reason)
+            ScenarioError::new(file, Location::in_json(&text, &path), reason)
         })
     }
 }
 
-fn json_of<'b>(file: &path::Path, bytes: &'b [u8]) -> Result<(&'b str, Value), ScenarioError> {
+fn json_of(file: &path::Path, bytes: &[u8]) -> Result<(String, Value), ScenarioError> {
     let text = text_of(file, bytes)?;
-    parse_json(file, text).map(|Unambiguous(json)| (text, json))
+    parse_json(file, &text).map(|Unambiguous(json)| (text, json))
 }
 
 /// The fields of a file, by their current names.

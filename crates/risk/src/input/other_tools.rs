@@ -5,8 +5,7 @@ const DESCRIBE: &str = "kafka-topics.sh --bootstrap-server localhost:9092 --desc
 /// What the text is, and which command to run; `None` if it is of no known tool.
 pub(super) fn advice(text: &str) -> Option<String> {
     let has = |first: &[&str]| {
-        let lines = text.trim_start_matches('\u{feff}').lines();
-        lines
+        text.lines()
             .map(str::split_whitespace)
             .any(|words| words.take(first.len()).eq(first.iter().copied()))
     };
