@@ -74,7 +74,8 @@ fn foreign_traces_fit_their_model() {
         against(&folder, &model, 1).stdout(contains("VIOLATED ".to_owned() + violated));
         folder.run("replay found.json", 0);
         // An existing file is not replaced.
-        against(&folder, &model, 2).stderr(contains("already exists"));
+        against(&folder, &model, 2)
+            .stderr(contains("exists and is not a file that Highwater may replace"));
     }
 }
 

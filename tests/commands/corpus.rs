@@ -132,9 +132,9 @@ fn minimizing_keeps_coverage_and_foreign_files() {
     };
     for seed in files(project("corpus/isr_ops")).iter().take(40) {
         let mut bytes = std::fs::read(seed).unwrap();
-        let copy = folder.write(seed.file_name().unwrap().to_str().unwrap(), &bytes);
+        folder.write(seed.file_name().unwrap().to_str().unwrap(), &bytes);
         bytes.extend([4, 0, 0, 0, 4, 0, 0, 0]);
-        std::fs::write(copy.with_extension("longer"), bytes).unwrap();
+        folder.write(&format!("{:016x}", xxhash_rust::xxh3::xxh3_64(&bytes)), bytes);
     }
     let old = folder.write("old", [0; 40]);
     let violating = regression("published-recovery-replica-stays-out.json");

@@ -102,6 +102,8 @@ const OF_FINDINGS: &[&str] = &[
     "replay FILE --itf",
     "replay FILE --rust-test",
     "replay FILE --trace-out run.jsonl",
+    // It must recognize its own files.
+    "replay FILE --trace-out run.jsonl --html page.html",
     "shrink FILE --out other",
     "report FILE --out report",
 ];

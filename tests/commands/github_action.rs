@@ -74,6 +74,21 @@ fn the_input_program_also_draws_the_diagrams() {
 }
 
 #[test]
+fn neither_summary_nor_artifact_has_the_programs_command() {
+    let job = tempfile::tempdir().unwrap();
+    let mut run = step(&job, "action-run");
+    run.env("ARGUMENTS", "search --without leader-reads");
+    let program = format!("PASSWORD=hunter2 {}", crate::programs::raw("states"));
+    let (code, outputs, summary) = ended(&job, run.env("PROGRAM", program));
+    assert!(
+        code == 1 && summary.contains("--program \"$PROGRAM\" replay finding.json"),
+        "{summary}"
+    );
+    let kept = files(artifact(&outputs)).into_iter().map(|it| fs::read_to_string(it).unwrap());
+    assert!(kept.chain([summary]).all(|text| !text.contains("hunter2")));
+}
+
+#[test]
 fn kafkas_settings_stay_last_and_replays_get_its_folder() {
     // It records its arguments, and saves a finding.
     const MOCK: &str = r#"#!/bin/sh

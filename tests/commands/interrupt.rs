@@ -2,7 +2,9 @@
 
 #![cfg(target_os = "linux")]
 
-use crate::support::command::{executable, until};
+use crate::programs::raw;
+use crate::support::command::{Folder, executable, until};
+use crate::support::example;
 use serde_json::Value;
 use std::fs::{File, read_to_string};
 use std::process::{Child, Command};
@@ -59,4 +61,37 @@ fn ends_every_command(signal: &str) {
     let live = interrupted(&["live", "--variant", "hardened", "--max-states", "999999999"]);
     assert_eq!(live["verdict"], "undecided");
     interrupted(&["live", "--variant", "hardened", "--sequences", "1000000000000"]);
+}
+
+/// Stops a command whose step hangs, and would be waited for longer than the test waits.
+fn saves_the_hanging_run(mut command: Command) {
+    let folder = Folder::new();
+    command.args(["--for", "9h", "--seed", "0", "--threads", "1", "--out", "out"]);
+    command.env("HIGHWATER_STEP_SECONDS", "99999").current_dir(folder.path("."));
+    let printed = File::create(folder.path("printed")).unwrap();
+    let mut process = command.stdout(printed.try_clone().unwrap()).stderr(printed).spawn().unwrap();
+    until("a step hangs", || listens(&process) && folder.path("hanging").exists());
+    let kill = Command::new("sh").args(["-c", &format!("kill -TERM {}", process.id())]).status();
+    assert!(kill.unwrap().success());
+    until("it ends", || process.try_wait().unwrap().is_some());
+    let printed = folder.read("printed");
+    assert_eq!(process.wait().unwrap().code(), Some(130), "{printed}");
+    let saved = printed.split_once("The run is saved as ").and_then(|it| it.1.lines().next());
+    assert!(saved.is_some_and(|file| folder.path(file).is_file()), "{printed}");
+}
+
+#[test]
+fn sigterm_does_not_wait_for_a_node_that_hangs() {
+    std::thread::scope(|scope| {
+        for name in ["search", "nightly"] {
+            let mut of_program = Command::new(executable());
+            of_program.args([name, "--program", &raw("states hangs")]);
+            let mut of_rust = Command::new(example::program("courier"));
+            of_rust.args([name, "--model", "courier"]).env("COURIER_BLOCKS_AT", "1");
+            of_rust.env("COURIER_TELLS", "hanging");
+            for command in [of_program, of_rust] {
+                scope.spawn(|| saves_the_hanging_run(command));
+            }
+        }
+    });
 }

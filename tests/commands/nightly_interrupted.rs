@@ -14,11 +14,19 @@ use std::process::{Child, Command, Stdio};
 /// A model with a lost write and two panics.
 const BROKEN: &str = "--model courier --without sync-first,calm";
 
-/// The summaries, each with the words of a clean night.
-const SUMMARIES: [(&str, &str); 3] = [
-    ("out/summary.json", "\"verdict\": \"clean\""),
-    ("out/summary.md", "nightly: clean"),
-    ("out/index.html", "Nightly run: clean"),
+/// The summaries, each with the words of a clean night, and with a file that has them.
+const SUMMARIES: [(&str, &str, &str); 3] = [
+    (
+        "out/summary.json",
+        "\"verdict\": \"clean\"",
+        "{\n  \"format\": \"highwater-nightly/1\",\n  \"verdict\": \"clean\"\n}",
+    ),
+    ("out/summary.md", "nightly: clean", "# Highwater nightly: clean\n\nVariant `courier`"),
+    (
+        "out/index.html",
+        "Nightly run: clean",
+        "<title>Nightly run: clean</title><style>/* For all pages; some add their own styles.",
+    ),
 ];
 
 #[derive(Debug)]
@@ -87,8 +95,8 @@ fn obstruct(folder: &Folder, path: &str) {
 fn night(folder: &Folder, faults: &Faults) -> Option<i32> {
     let Faults { seed, threads, point, signal, blocks_at, unwritable, .. } = *faults;
     fs::create_dir(folder.path("out")).unwrap();
-    for (file, clean) in SUMMARIES {
-        folder.write(file, format!("<!doctype html>{clean}"));
+    for (file, _, content) in SUMMARIES {
+        folder.write(file, content);
     }
     if unwritable == Some("findings") {
         folder.write("out/findings", "");
@@ -131,7 +139,7 @@ fn loses_nothing(faults: &Faults) {
             replay.current_dir(folder.path(".")).args(["replay", file]).assert().code(0).text();
         assert!(printed.contains(&format!("as expected: {invariant} is violated")), "{printed}");
     }
-    for (file, clean) in SUMMARIES {
+    for (file, clean, _) in SUMMARIES {
         let text = fs::read_to_string(folder.path(file)).unwrap_or_default();
         assert!(!text.contains(clean), "{file}");
         assert!(
@@ -196,11 +204,11 @@ fn an_interrupted_night_loses_no_violation() {
 fn a_program_that_cannot_start_leaves_no_clean_summary() {
     let folder = Folder::new();
     fs::create_dir(folder.path("out")).unwrap();
-    for (file, clean) in SUMMARIES {
-        folder.write(file, format!("{{{clean}}}"));
+    for (file, _, content) in SUMMARIES {
+        folder.write(file, content);
     }
     folder.run("nightly --out out --for 1s --program false", 2);
-    assert!(SUMMARIES.iter().all(|(file, _)| !folder.path(file).exists()));
+    assert!(SUMMARIES.iter().all(|(file, ..)| !folder.path(file).exists()));
 }
 
 /// Its initial state violates an invariant, and every write blocks, also that of the recovery check.

@@ -11,5 +11,7 @@ mod live;
 mod live_random;
 mod live_resume;
 mod node_examples;
+mod processes;
 mod resume;
+mod search_distributed;
 mod stepping;

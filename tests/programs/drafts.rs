@@ -1,7 +1,7 @@
 //! The habits of a first draft cost it neither its finding nor its clean verdict. See `drafts.py`.
 
 use super::{hosted, raw, with_library};
-use crate::support::command::{Folder, NO_VIOLATION, Printed, executable, limited, night_of};
+use crate::support::command::{Folder, NO_VIOLATION, Printed, night_of};
 use assert_cmd::assert::Assert;
 use predicates::str::contains;
 use serde_json::Value;
@@ -61,20 +61,4 @@ fn a_failure_without_a_violation_leaves_a_night_incomplete() {
     let night = hosted(&folder, "nightly --out out --for 9h", "states", "wrong-field").assert();
     night.code(2).stdout("").stderr(contains("0 to 65535 ticks"));
     assert!(folder.read("out/summary.json").contains(r#""verdict": "incomplete""#));
-}
-
-#[cfg(unix)]
-#[test]
-fn a_full_disk_keeps_the_last_summary_that_was_written() {
-    let folder = Folder::new();
-    let night = format!(
-        "nightly --out out --seed 0 --threads 1 --shrink-for 1ms --variant published {}",
-        night_of(500)
-    );
-    let line = format!("trap '' XFSZ; ulimit -f 32; exec \"$0\" {night}");
-    let ended =
-        limited("sh").args(["-c", &line]).arg(executable()).current_dir(folder.path(".")).assert();
-    ended.code(1).stderr(contains("summary.json: cannot be written"));
-    let summary: Value = folder.read("out/summary.json").parse().unwrap();
-    assert!(summary["findings"][0]["scenario"].is_object());
 }

@@ -5,6 +5,7 @@ mod drafts;
 mod misbehaviour;
 mod regression_budget;
 mod replayed_controller;
+mod secrets;
 mod seen_violation;
 mod unruly;
 mod verdicts;

@@ -67,7 +67,8 @@ pub fn save_beside(folder: &Path, stem: &str, extension: &str, content: &[u8]) -
     }
 }
 
-/// Replaces `file` atomically: readers see either the old or the new content.
+/// Replaces `file` atomically: readers see either the old or the new content. For a path that may hold a file of the
+/// user's, see [`own_files`](crate::own_files).
 ///
 /// # Errors
 /// If the folder cannot be created or written.
@@ -78,14 +79,13 @@ pub fn replace(file: &Path, content: &[u8]) -> Result<()> {
     Ok(())
 }
 
-/// Like [`replace`], and waits until the file survives a power failure under its name. It is written as `FILE.tmp`
-/// first, so a killed process leaves at most one such file.
+/// Like [`replace`], and waits until the file survives a power failure under its name. It is written as
+/// `FILE.highwater.tmp` first, so a killed process leaves at most one such file.
 ///
 /// # Errors
 /// If the file cannot be written, or its folder is missing.
 pub fn replace_durably(file: &Path, content: &[u8]) -> Result<()> {
-    let mut temporary = file.as_os_str().to_owned();
-    temporary.push(".tmp");
+    let temporary = file.with_file_name(format!("{}.highwater.tmp", name_of(file)));
     let mut written = File::create(&temporary)?;
     written.write_all(content)?;
     written.sync_data()?;
@@ -163,13 +163,9 @@ impl Together {
 fn beside(folder: &Path, content: &[u8]) -> Result<NamedTempFile> {
     let mut builder = tempfile::Builder::new();
     builder.prefix(".highwater-").suffix(".tmp");
-    #[cfg(unix)]
-    {
-        use std::os::unix::fs::PermissionsExt;
-        builder.permissions(std::fs::Permissions::from_mode(0o644));
-    }
-    let mut file = builder.tempfile_in(folder)?;
-    file.write_all(content)?;
+    // Errors of `tempfile` would name the temporary file, which is different each time.
+    let mut file = builder.make_in(folder, |path| File::create_new(path))?;
+    file.as_file_mut().write_all(content)?;
     Ok(file)
 }
 

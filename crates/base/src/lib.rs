@@ -7,6 +7,7 @@ pub mod files;
 pub mod graph;
 pub mod input;
 pub mod memory;
+pub mod own_files;
 pub mod page;
 pub mod panics;
 pub mod parallel;

@@ -6,16 +6,34 @@ use std::collections::BTreeSet;
 use std::sync::{Mutex, OnceLock, PoisonError};
 use unicode_width::UnicodeWidthStr;
 
-static PROGRAM: OnceLock<[String; 2]> = OnceLock::new();
+static PROGRAM: OnceLock<Program> = OnceLock::new();
+
+/// The names of this program.
+struct Program {
+    name: String,
+    typed: String,
+    published: String,
+}
 
 /// The name of this program.
 pub fn program() -> &'static str {
-    PROGRAM.get().map_or("highwater", |[name, _]| name)
+    PROGRAM.get().map_or("highwater", |it| &it.name)
 }
 
-/// The program's name as users type it, for suggested commands.
+/// The program's name as users type it, for commands that are suggested in the terminal. It may contain a secret, so
+/// files get [`published`].
 pub fn typed() -> &'static str {
-    PROGRAM.get().map_or("highwater", |[_, typed]| typed)
+    PROGRAM.get().map_or("highwater", |it| &it.typed)
+}
+
+/// As [`typed`], for summaries, issues and pages: a placeholder stands for anything that may be secret.
+pub fn published() -> &'static str {
+    PROGRAM.get().map_or("highwater", |it| &it.published)
+}
+
+/// A command that begins with [`published`], as the user would type it.
+pub fn for_terminal(command: &str) -> String {
+    command.strip_prefix(published()).map_or(command.into(), |rest| format!("{}{rest}", typed()))
 }
 
 /// Whether this is a program with commands, and not a test or another user of the library.
@@ -25,8 +43,14 @@ pub fn is_program() -> bool {
 
 /// Sets the program's name, and how users type it.
 pub fn call_program(name: &str, typed: &str) {
+    call_program_privately(name, typed, typed);
+}
+
+/// The same, with other words for files.
+pub fn call_program_privately(name: &str, typed: &str, published: &str) {
+    let [name, typed, published] = [name, typed, published].map(str::to_owned);
     // Only the first call counts.
-    let _ = PROGRAM.set([name, typed].map(str::to_owned));
+    let _ = PROGRAM.set(Program { name, typed, published });
 }
 
 /// Makes text `'static`. Equal texts share one allocation, which is never freed, so there must be few.

@@ -16,7 +16,7 @@ use crate::lab::rules::{RuleOptions, Rules};
 use crate::lab::{Exit, Failed, Lab};
 use crate::report::Finding;
 use highwater_base::input;
-use highwater_base::text::{shell_quoted, typed};
+use highwater_base::text::{published, shell_quoted, typed};
 use highwater_base::verdict::CLEAN;
 use highwater_engine::live::Hunt;
 use highwater_engine::model::{Checked, Model, Scope};
@@ -163,9 +163,9 @@ impl Regression {
         &self.picture.file
     }
 
-    /// The command that repeats the test.
+    /// The command that repeats the test, for a summary.
     pub(crate) fn command(&self) -> String {
-        format!("{} replay --regression {}{}", typed(), shell_quoted(self.file()), self.options)
+        format!("{} replay --regression {}{}", published(), shell_quoted(self.file()), self.options)
     }
 
     pub(crate) const fn exit(&self) -> Exit {

@@ -41,6 +41,9 @@ const REFUSED: [(&str, &str); 5] = [
     ("--symmetry", "the nodes of a program cannot be renamed; leave the option out"),
 ];
 
+/// The variable that stands for the value of `--program`.
+const PLACEHOLDER: &str = "PROGRAM";
+
 /// Where the nodes come from.
 pub(crate) enum Source {
     /// A command of the shell.
@@ -50,13 +53,25 @@ pub(crate) enum Source {
 }
 
 impl Source {
-    /// The beginning of the commands that reports suggest.
+    /// The beginning of the commands that are suggested in the terminal. If the placeholder works there, it is used, so
+    /// that a public log of CI need not show the command.
     pub fn typed(&self) -> String {
-        let (option, value) = match self {
-            Self::Program(command) => ("program", command.to_string_lossy()),
-            Self::Kafka(folder) => ("kafka", folder.to_string_lossy()),
-        };
-        format!("highwater --{option} {}", shell_quoted(&value))
+        match self {
+            Self::Program(line) if std::env::var_os(PLACEHOLDER).as_ref() != Some(line) => {
+                format!("highwater --program {}", shell_quoted(&line.to_string_lossy()))
+            }
+            _ => self.published(),
+        }
+    }
+
+    /// The same for files. A command of the shell may contain a password.
+    pub fn published(&self) -> String {
+        match self {
+            Self::Program(_) => format!("highwater --program \"${PLACEHOLDER}\""),
+            Self::Kafka(folder) => {
+                format!("highwater --kafka {}", shell_quoted(&folder.to_string_lossy()))
+            }
+        }
     }
 
     pub fn command(&self, scratch: &Path) -> Result<Command, String> {
@@ -99,7 +114,7 @@ impl Invocation {
             sources.push(match (option, value) {
                 ("--program", Some(command)) => Ok(Source::Program(command)),
                 ("--program", None) => {
-                    Err("--program needs a command, as in --program 'python3 replica.py'")
+                    Err("--program needs a command, as in --program 'python3 replica.py'; if a report says \"$PROGRAM\", put yours there")
                 }
                 (_, Some(folder)) => Ok(Source::Kafka(folder.into())),
                 (_, None) => {

@@ -24,6 +24,7 @@ mod variants;
 pub use arguments::lab;
 
 use arguments::Invocation;
+use highwater_base::text::{call_program_privately, printable};
 use highwater_cli::lab::{Exit, Registration};
 use highwater_engine::model::{Model, with_rule};
 use program::Program;
@@ -36,7 +37,7 @@ pub fn main() -> Option<ExitCode> {
 }
 
 fn run(Invocation { source, arguments }: Invocation) -> Result<ExitCode, String> {
-    highwater_base::text::call_program("highwater", &source.typed());
+    call_program_privately("highwater", &source.typed(), &source.published());
     night::begin(&arguments);
     let program = Program::start(source, &arguments)?;
     let model =
@@ -54,7 +55,7 @@ fn run(Invocation { source, arguments }: Invocation) -> Result<ExitCode, String>
     match notes {
         Ok(notes) => {
             for note in notes {
-                eprintln!("NOTE: {}", highwater_base::text::printable(&note));
+                eprintln!("NOTE: {}", printable(&note));
             }
         }
         Err(why) if exit == Exit::Violated.into() => failure::mention(&why),

@@ -1,6 +1,7 @@
 //! Deletes the summaries of a nightly run whose verdict does not hold.
 
 use crate::arguments::out_of_night;
+use highwater_cli::report::remove_summaries;
 use std::ffi::OsString;
 use std::path::PathBuf;
 use std::sync::OnceLock;
@@ -26,8 +27,5 @@ pub(crate) fn forget_if_clean() {
 }
 
 pub(crate) fn forget() {
-    let Some(out) = OUT.get() else { return };
-    for name in ["summary.json", "summary.md", "index.html"] {
-        let _ = std::fs::remove_file(out.join(name));
-    }
+    OUT.get().inspect(|out| remove_summaries(out));
 }

@@ -6,7 +6,7 @@ use crate::logs::Logs;
 use crate::parts::{Event, NoticePicture, PICTURE_FORMAT, Picture, Step, ViolationPicture};
 use crate::state::{ActorState, Change, State};
 use highwater_base::account::UNCHECKED;
-use highwater_base::text::typed;
+use highwater_base::text::published;
 use highwater_base::verdict::UNDECIDED;
 use highwater_base::{sort, stop};
 use highwater_engine::model::{Checked, Model, Outcome, Scope};
@@ -316,7 +316,7 @@ impl Recorder {
         let last_actor = panel.actors.len().checked_sub(1).filter(|_| model.has_nodes());
         let mut picture = Picture {
             format: PICTURE_FORMAT.into(),
-            program: typed().into(),
+            program: published().into(),
             file: String::new(),
             name: file.name.clone(),
             model: model.name().into(),

@@ -77,6 +77,7 @@ impl Command for Risk {
     const NAME: &'static str = "risk";
 
     fn run(&self, _: &Lab) -> Result<Exit, Failed> {
+        Pages::require_place(self.html.as_deref())?;
         let mut facts = Facts::default();
         self.files.iter().try_for_each(|file| facts.read(file))?;
         let mut cluster = Cluster::new(&facts, &self.given)?;

@@ -43,6 +43,8 @@ pub use line::{FORMAT, Header, Line};
 pub use mirror::{Events, Mirror, Misfit};
 pub use model::TraceModel;
 pub use names::TraceNames;
+#[doc(hidden)]
+pub use record::RECORDED_TRACE;
 pub use record::record;
 pub use recorder::Recorder;
 pub use search::{fit, fit_within};

@@ -2,10 +2,20 @@
 
 use crate::line::{Header, Line};
 use crate::traced::Tracer;
+use highwater_base::own_files::FileKind;
 use highwater_engine::model::{Checked, rules_off};
 use highwater_engine::run::Scenario;
 use highwater_engine::scenario::parameters_json;
 use highwater_invariants::Selection;
+
+/// A file with such a trace. The header of a real system's trace names no model.
+pub const RECORDED_TRACE: FileKind = FileKind {
+    name: "a trace",
+    is_own: |beginning| {
+        let first_line = beginning.lines().next().unwrap_or_default();
+        serde_json::from_str::<Header>(first_line).is_ok_and(|header| header.is_simulated())
+    },
+};
 
 /// The trace of a run. Its header names the properties in `selection`.
 ///

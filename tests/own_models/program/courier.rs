@@ -81,6 +81,9 @@ impl Node for Replica {
         };
         self.log.push(value);
         if *BLOCKS_AT == Some(self.log.len()) {
+            if let Some(file) = std::env::var_os("COURIER_TELLS") {
+                std::fs::write(file, "").expect("the test has a folder");
+            }
             std::thread::sleep(Duration::MAX);
         }
         io.save(self.log.clone());

@@ -84,7 +84,7 @@ impl Ablate {
         let model = given.configure(registered.strict.clone())?;
         let rules = self.asked_for(&model)?;
         require_writable(&self.out)?;
-        self.html.as_deref().map(require_writable).transpose()?;
+        Pages::require_folder(self.html.as_deref(), "ablate.html")?;
         interrupt::listen()?;
         let pool = thread_pool(self.threads)?;
         let rows = pool.install(|| self.rows(registered, &model, &rules))?;

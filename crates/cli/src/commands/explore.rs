@@ -15,9 +15,10 @@ use crate::lab::output::{print, print_json, warn_of_overflow};
 use crate::lab::pages::Pages;
 use crate::lab::workers::{TEAM, WorkerOptions};
 use crate::lab::{Exit, Failed, Lab, interrupt, memory};
-use crate::report::{ExploreReport, Finding, Summary, next_steps, survey};
+use crate::report::{ExploreReport, Finding, Summary, next_steps, survey, unsaved};
 use bytesize::ByteSize;
 use clap::Args;
+use highwater_base::own_files::cannot_write;
 use highwater_base::stop;
 use highwater_base::text::{shell_quoted, typed};
 use highwater_engine::explore::{
@@ -259,7 +260,7 @@ impl Explore {
     /// Explores, and prints the result.
     fn run_and_print<M: Checked>(&self, exploration: &Exploration<'_, M>) -> Result<Exit, Failed> {
         require_writable(&self.out)?;
-        self.html.as_deref().map(require_writable).transpose()?;
+        Pages::require_folder(self.html.as_deref(), "explore.html")?;
         interrupt::listen()?;
         if let Some(folder) = &self.disk {
             require_writable(folder)?;
@@ -371,6 +372,7 @@ impl Explore {
         let mut text = runs.to_owned();
         text += &if self.show_coverage { summary.whole_text() } else { summary.text() };
         text.extend(files.iter().map(|it| format!("  {} replay {}\n", typed(), shell_quoted(it))));
+        text.extend(findings.iter().skip(files.len()).map(|it| unsaved(&it.file.to_value())));
         if let Some(finding) = findings.first() {
             let picture = Picture::of(&finding.file);
             text += &story_after(runs, &picture, TEXT_WIDTH);
@@ -389,9 +391,7 @@ impl Explore {
     ) -> Result<Vec<String>, Failed> {
         let (mut pages, mut found) = (Pages::default(), Vec::new());
         let save = |finding: &Finding<M>| {
-            let file = finding.save(&self.out).map_err(|error| {
-                Failed::from(format!("{}: cannot be written: {error}", self.out.display()))
-            })?;
+            let file = finding.save(&self.out).map_err(|error| cannot_write(&self.out, &error))?;
             if let Some(folder) = &self.html {
                 found.push(pages.add_of(folder, &file, Picture::of(&finding.file))?);
             }

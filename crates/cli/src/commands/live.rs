@@ -103,6 +103,7 @@ impl Live {
             let name = registered.model.name();
             return Err(Failed::from(format!("the model {name} has no liveness properties")));
         };
+        self.out.as_deref().map(require_writable).transpose()?;
         interrupt::listen()?;
         let progress = ProgressBar::new_spinner();
         let (kept, verdict) = if self.sequences.is_some() {

@@ -6,7 +6,7 @@ mod summary;
 mod text;
 mod totals;
 
-use crate::lab::options::{ModelArguments, require_writable, thread_pool};
+use crate::lab::options::{ModelArguments, thread_pool};
 use crate::lab::output::{error, print, print_json, warn_of_overflow};
 use crate::lab::{Exit, Failed, Lab, interrupt, parse};
 use crate::nightly::{FuzzPlan, Journal, Plan, Project, quarter_of};
@@ -41,7 +41,7 @@ It checks the variant with all rules. If that has smaller bounds than `search`, 
 
 --out receives summary.md, summary.json (highwater-nightly/1), index.html, findings/ with a scenario for each distinct
 violation, the logs of the fuzz targets, and artifacts/ of libFuzzer. A violation is saved at once, and the summaries say
-`incomplete` until the end, so a killed run loses nothing.
+`incomplete` until the end, so a killed run loses nothing. Files that Highwater has not written are never replaced.
 
 Exit code 0 if all checks are clean, 1 if there are findings, 2 for bad input, 3 if a check could not run (for
 example without cargo-fuzz, unless --no-fuzz is given), 130 if interrupted before anything was found.
@@ -163,7 +163,7 @@ impl Nightly {
             publish: Some(&|result| drop(summaries.write(result))),
             on_saved: &|invariant, file| say(&unshrunk::announcement(invariant, file)),
         };
-        require_writable(&self.out)?;
+        summaries.require_places()?;
         let fuzz = FuzzPlan { project: fuzz_dir.into(), corpora: fuzz_dir.join("corpus") };
         let plan = Plan {
             must_be_clean: rules_off(model).is_empty()
@@ -180,13 +180,16 @@ impl Nightly {
             corpus: self.corpus().into(),
             fuzz: (has_fuzz_crate && !self.no_fuzz).then_some(fuzz),
         };
+        if let Some(folder) = self.folder_of_totals() {
+            totals::require_place(project.widest(&plan), &folder)?;
+        }
         interrupt::listen()?;
         let journal = Journal::new(&plan, &project, &proceed);
-        error(&format!(
-            "seed {}; the result so far is in {}",
-            self.seed,
-            self.out.join("summary.md").display()
-        ));
+        let so_far = summaries.path("summary.md").map_or_else(
+            || format!("{} cannot be written, so read the result here", self.out.display()),
+            |file| format!("the result so far is in {}", file.display()),
+        );
+        error(&format!("seed {}; {so_far}", self.seed));
         progress.enable_steady_tick(Duration::from_millis(200));
         let end = || {
             progress.finish_and_clear();
@@ -216,6 +219,11 @@ impl Nightly {
 
     fn fuzz_dir(&self) -> &Path {
         self.fuzz_dir.as_deref().unwrap_or(Path::new("fuzz"))
+    }
+
+    /// Totals are kept only in projects that have a fuzz folder.
+    fn folder_of_totals(&self) -> Option<PathBuf> {
+        self.fuzz_dir().is_dir().then(|| self.fuzz_dir().join("corpus"))
     }
 
     fn regression_files(&self, lab: &Lab) -> Result<Option<Vec<PathBuf>>, Failed> {
@@ -251,9 +259,7 @@ impl Nightly {
         }
         let mut result = journal.end();
         let mut errors = summary::write_pages(&mut result, journal, &self.out);
-        // Totals are kept only in projects that have a fuzz folder.
-        if self.fuzz_dir().is_dir() {
-            let folder = self.fuzz_dir().join("corpus");
+        if let Some(folder) = self.folder_of_totals() {
             errors.extend(totals::add_earlier_nights(&mut result, journal.widest(), &folder).err());
         }
         let note = |result: &mut NightlyResult, errors: &[Failed]| {
@@ -277,7 +283,7 @@ impl Nightly {
                 result: &result,
                 limits_sequences: self.sequences.is_some(),
                 shows_coverage: self.show_coverage,
-                out: &self.out,
+                summaries,
                 story: summary::story(&result, journal),
             };
             print(&text.report())?;

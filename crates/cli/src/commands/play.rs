@@ -6,14 +6,15 @@ mod progress;
 use crate::lab::any::{AnyRegistration, AnyScenario};
 use crate::lab::options::ModelArguments;
 use crate::lab::output::{print, print_json};
-use crate::lab::pages::{Pages, require_place};
+use crate::lab::pages::Pages;
 use crate::lab::{Exit, Failed, Lab, System, interrupt};
 use clap::{Arg, ArgMatches, Args};
 use generated::{GeneratedOptions, option_without_effect};
 use highwater_base::account::Account;
+use highwater_base::page::PAGE;
 use highwater_base::text::{shell_quoted, typed};
 use highwater_engine::run::run;
-use highwater_engine::scenario::{ScenarioError, ScenarioFile};
+use highwater_engine::scenario::{ScenarioFile, text_in};
 use highwater_play::{
     Downtime, DriverError, PlayOptions, Played, Request, Verdict, play_with_account,
 };
@@ -131,12 +132,12 @@ impl Play {
                 file.display()
             )));
         }
-        let bytes = std::fs::read(file).map_err(|error| ScenarioError::unreadable(file, &error))?;
+        let bytes = text_in(file)?.into_bytes();
         let registered = lab.author(file, &bytes)?;
         let scenario = ScenarioFile::parse(&registered.model, file, &bytes)?;
         let (plan, violated) = plan(registered, file, &scenario)?;
         let (scenario, downtime) = (scenario.scenario, self.downtime(&plan)?);
-        self.html.as_deref().map(require_place).transpose()?;
+        Pages::require_place(self.html.as_deref())?;
         interrupt::listen()?;
         let stem = file.file_stem().unwrap_or_default().to_string_lossy();
         let folder = self.folder(&stem)?;
@@ -191,7 +192,7 @@ impl Play {
     fn show(&self, (played, account): &(Played, Account), folder: &Path) -> Result<Exit, Failed> {
         if let Some(out) = &self.html {
             let title = self.file.as_deref().unwrap_or(folder).display().to_string();
-            Pages::write_one(out, &played.to_html(&title))?;
+            PAGE.write(out, &played.to_html(&title))?;
         }
         if self.json {
             let mut json = played.to_json();

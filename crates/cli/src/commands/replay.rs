@@ -7,14 +7,14 @@ use crate::lab::any::{AnyRegistration, AnyScenario};
 use crate::lab::help::OUTPUT;
 use crate::lab::options::InvariantOptions;
 use crate::lab::output::{print, width};
-use crate::lab::pages::{Pages, free_name, require_place};
+use crate::lab::pages::{Pages, free_name};
 use crate::lab::rules::{RuleOptions, Rules};
 use crate::lab::{Exit, Failed, Lab};
 use crate::regression::{SimilarOption, scenarios_in};
 use crate::report::next_steps;
 use clap::Args;
-use highwater_base::files::replace;
 use highwater_base::input;
+use highwater_base::page::PAGE;
 use highwater_base::parallel::lock;
 use highwater_base::stop;
 use highwater_base::text::{shell_quoted, typed};
@@ -23,7 +23,7 @@ use highwater_engine::scenario::{Expectation, text_in};
 use highwater_engine::watch::rescuing;
 use highwater_render::unstable::{Annotated, with_story};
 use highwater_render::{Picture, trace_json, trace_text};
-use highwater_trace::Trace;
+use highwater_trace::RECORDED_TRACE;
 use serde::Serialize;
 use serde_json::value::RawValue;
 use std::collections::BTreeSet;
@@ -167,11 +167,11 @@ impl Replay {
             let options = "--step, --mermaid, --itf, --rust-test and --trace-out";
             return Err(Failed::from(format!("{options} take one FILE")));
         }
+        let places = self.places(files)?;
         if let (Some(out), [(Some(text), ruled)]) = (&self.trace_out, &scenarios[..]) {
             self.write_trace(lab.author(&files[0], text.as_bytes())?, &ruled.file, out)?;
         }
         let prints_data = self.json || self.mermaid || self.itf || self.rust_test;
-        let places = self.places(files)?;
         let (mut pages, mut advice) = (Pages::default(), String::new());
         for (index, (path, (_, ruled))) in files.iter().zip(&scenarios).enumerate() {
             let (file, scenario) = (input::name(path), &ruled.file);
@@ -251,15 +251,9 @@ impl Replay {
         out: &Path,
     ) -> Result<(), Failed> {
         let selection = self.invariants.selection(&scenario.scenario.model, scenario.usual())?;
+        RECORDED_TRACE.require_place(out)?;
         let trace = (author.tracing().record)(&scenario.scenario, selection);
-        // Only an earlier trace or an empty file may be replaced.
-        let there = std::fs::read(out).unwrap_or_default();
-        let failed = |why: String| Failed::from(format!("{}: {why}", out.display()));
-        if !there.is_empty() && Trace::read(out).is_err() {
-            return Err(failed("exists and is not a trace; choose another name".into()));
-        }
-        replace(out, trace.as_bytes())
-            .map_err(|error| failed(format!("cannot be written: {error}")))
+        Ok(RECORDED_TRACE.write(out, &trace)?)
     }
 
     /// The path of each page, if pages are requested.
@@ -273,7 +267,7 @@ impl Replay {
             } else {
                 out.join(name)
             };
-            require_place(&place).map(|()| place)
+            Ok(PAGE.require_place(&place).map(|()| place)?)
         };
         files.iter().map(place).collect()
     }

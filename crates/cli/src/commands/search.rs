@@ -166,7 +166,7 @@ impl Search {
             search: self,
             source: Arc::new(source),
             lengths,
-            sighted: sighted::UnshrunkRuns::default(),
+            sighted: Arc::new(sighted::UnshrunkRuns::new(self)),
             selection: self.invariants.selection(&model, model.usual())?,
             model,
         }

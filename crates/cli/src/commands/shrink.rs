@@ -142,7 +142,7 @@ impl Shrink {
                     (run, story + &next_steps(&finding.file, &it, &file, &self.out))
                 }
                 None => (
-                    unshrunk::not_drawn(&finding.file.scenario.model, &case.failure, &file),
+                    unshrunk::not_drawn(&finding.file.scenario.model, &case.failure, Some(&file)),
                     String::new(),
                 ),
             };

@@ -1,38 +1,47 @@
 //! Pages that commands write in addition to their output.
 
 use crate::lab::Failed;
+use crate::lab::options::require_writable;
 use crate::lab::output::print;
 use crate::report::survey::FindingPage;
 use highwater_base::files::Together;
+use highwater_base::own_files::cannot_write;
+use highwater_base::page::PAGE;
 use highwater_render::Picture;
 use std::collections::BTreeSet;
-use std::io::{ErrorKind, Read};
 use std::path::{Path, PathBuf};
-
-/// The first bytes of every page.
-const PAGE: &[u8] = b"<!doctype html>";
 
 /// Pages that are written together: all of them, or none.
 #[derive(Debug, Default)]
 pub struct Pages(Together);
 
 impl Pages {
-    /// Adds a page. It may replace another page or an empty file, but nothing else.
+    /// Makes sure that the page of an option may be written. Call it before the work begins.
     ///
     /// # Errors
-    /// If another kind of file is there, or the page cannot be written.
-    pub fn add(&mut self, file: PathBuf, html: &str) -> Result<(), Failed> {
-        require_place(&file)?;
-        let shown = file.display().to_string();
-        let added = self.0.add(file, html.as_bytes());
-        added.map_err(|error| Failed::from(format!("{shown}: cannot be written: {error}")))
+    /// If a file of the user's is there.
+    pub fn require_place(file: Option<&Path>) -> Result<(), Failed> {
+        Ok(file.map_or(Ok(()), |file| PAGE.require_place(file))?)
     }
 
-    /// Writes a single page, as [`Pages::add`] and [`Pages::write`] do.
-    pub(crate) fn write_one(file: &Path, html: &str) -> Result<(), Failed> {
-        let mut pages = Self::default();
-        pages.add(file.to_owned(), html)?;
-        pages.write().map(drop)
+    /// The same for a folder of pages, and the name of its main page.
+    ///
+    /// # Errors
+    /// If a file of the user's has that name, or the folder cannot be written.
+    pub fn require_folder(folder: Option<&Path>, main_page: &str) -> Result<(), Failed> {
+        let Some(folder) = folder else { return Ok(()) };
+        require_writable(folder)?;
+        Ok(PAGE.require_place(&folder.join(main_page))?)
+    }
+
+    /// Adds a page. It may replace a page of Highwater or an empty file, but nothing else.
+    ///
+    /// # Errors
+    /// If another file is there, or the page cannot be written.
+    pub fn add(&mut self, file: PathBuf, html: &str) -> Result<(), Failed> {
+        PAGE.require_place(&file)?;
+        let path = file.clone();
+        Ok(self.0.add(file, html.as_bytes()).map_err(|error| cannot_write(&path, &error))?)
     }
 
     /// Adds a page for a scenario, in `folder`, named after the scenario's `file`.
@@ -65,32 +74,8 @@ impl Pages {
     /// # Errors
     /// Names the page that cannot be written. Then none is written.
     pub fn write(self) -> Result<Vec<PathBuf>, Failed> {
-        self.0.put().map_err(|(file, error)| {
-            Failed::from(format!("{}: cannot be written: {error}", file.display()))
-        })
+        Ok(self.0.put().map_err(|(file, error)| cannot_write(&file, &error))?)
     }
-}
-
-/// Makes sure that a page may be written to `file`.
-pub(crate) fn require_place(file: &Path) -> Result<(), Failed> {
-    let failed = |why: String| Err(Failed::from(format!("{}: {why}", file.display())));
-    match is_free_for_a_page(file) {
-        Ok(true) => Ok(()),
-        Ok(false) => failed("exists and is not a page; choose another name".into()),
-        Err(error) if error.kind() == ErrorKind::NotFound => Ok(()),
-        Err(error) => failed(format!("cannot be written: {error}")),
-    }
-}
-
-/// Whether the path is free, or has a page or an empty file (as made by `mktemp`). Reads only the beginning, because an
-/// existing file may be large or endless.
-fn is_free_for_a_page(file: &Path) -> std::io::Result<bool> {
-    if !std::fs::metadata(file)?.is_file() {
-        return Ok(false);
-    }
-    let mut beginning = Vec::new();
-    std::fs::File::open(file)?.take(PAGE.len() as u64).read_to_end(&mut beginning)?;
-    Ok(beginning.is_empty() || beginning == PAGE)
 }
 
 /// Returns a page name for `file` that is not in `names`, and adds it to `names`.

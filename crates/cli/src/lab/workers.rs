@@ -39,9 +39,14 @@ impl WorkerOptions {
         self.hosts.is_some()
     }
 
+    /// The number of this process.
+    pub(crate) fn process(&self) -> usize {
+        self.process.unwrap_or(0)
+    }
+
     /// Whether this process prints the result for the whole team.
     pub(crate) fn is_first(&self) -> bool {
-        self.process.is_none_or(|process| process == 0)
+        self.process() == 0
     }
 
     /// There is never a team. Options that ask for one are an error.

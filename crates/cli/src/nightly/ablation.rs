@@ -3,7 +3,7 @@
 use super::journal::Journal;
 use crate::report::{Ending, NightlyFinding, PARTLY};
 use highwater_base::stop;
-use highwater_base::text::typed;
+use highwater_base::text::published;
 use highwater_engine::model::{Checked, Rule, Scope, ablated, rules_off, rules_on};
 use highwater_engine::run::Scenario;
 use highwater_engine::scenario::Found;
@@ -189,7 +189,7 @@ impl<M: Checked> RuleSearch<'_, M> {
         NightlyFinding {
             command: Some(format!(
                 "{} ablate --model {model} --rule {name} --seed {seed}",
-                typed()
+                published()
             )),
             ..NightlyFinding::other(format!("ablation-{name}-not-caught"), "ablation", explanation)
         }

@@ -8,6 +8,7 @@ use crate::report::{
     Coverage, Ending, Example, Limitations, NIGHTLY_FORMAT, NightlyFinding, NightlyResult,
     NightlyVerdict, Searched, Stage, Symptoms,
 };
+use highwater_base::own_files::cannot_write;
 use highwater_base::parallel::lock;
 use highwater_base::stop;
 use highwater_engine::model::Checked;
@@ -97,7 +98,7 @@ impl<'p, M: Checked> Journal<'p, M> {
 
     /// Notes a file that cannot be written. The nightly run goes on, but cannot be clean.
     pub(crate) fn cannot_write(&self, file: &Path, error: &dyn Display) {
-        self.state().unwritten.insert(format!("{}: cannot be written: {error}", file.display()));
+        self.state().unwritten.insert(cannot_write(file, error));
     }
 
     pub(super) fn begin(&self, name: &str) {

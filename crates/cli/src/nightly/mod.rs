@@ -33,6 +33,7 @@ pub(crate) use plan::Project;
 pub use plan::{FuzzPlan, NightlyError, Plan, Replayed};
 
 use crate::report::{Ending, NightlyFinding, NightlyResult, Stage};
+use highwater_base::stop;
 use highwater_engine::model::Checked;
 use highwater_engine::run::Scenario;
 use highwater_engine::watch::Unfinished;
@@ -110,12 +111,8 @@ impl<M: Checked> Journal<'_, M> {
                 .into(),
             started.elapsed().as_secs_f64(),
         );
-        self.state().stages.push(Stage {
-            name: name.clone(),
-            ending: Ending::NotRun,
-            did,
-            seconds,
-        });
+        let ending = if stop::is_requested() { Ending::Interrupted } else { Ending::NotRun };
+        self.state().stages.push(Stage { name: name.clone(), ending, did, seconds });
         self.note(NightlyFinding::unfinished(step, run, &name));
     }
 

@@ -67,7 +67,7 @@ pub(crate) struct Project<'p, M: Checked> {
 
 impl<M: Checked> Project<'_, M> {
     /// The model with the widest bounds.
-    pub(super) fn widest<'m>(&'m self, plan: &'m Plan<'_, M>) -> &'m M {
+    pub(crate) fn widest<'m>(&'m self, plan: &'m Plan<'_, M>) -> &'m M {
         self.wider.as_ref().map_or(&plan.model, |(wider, _)| wider)
     }
 }

@@ -5,7 +5,7 @@ use super::corpora;
 use super::journal::Journal;
 use super::plan::{FuzzPlan, NightlyError};
 use crate::report::{Ending, NightlyFinding, Stage, Symptoms};
-use highwater_base::files::{files_in, name_of, replace};
+use highwater_base::files::{files_in, name_of, save_beside};
 use highwater_base::parallel;
 use highwater_base::text::{counted, shell_quoted};
 use highwater_engine::model::Checked;
@@ -130,9 +130,10 @@ impl<M: Checked> Fuzzing<'_, M> {
                 break;
             }
             let (status, log) = self.start(target, time, &artifacts)?;
-            let log_file = journal.plan.out.join(format!("fuzz-{}-{start}.log", target.name));
-            replace(&log_file, log.as_bytes())
-                .unwrap_or_else(|error| journal.cannot_write(&log_file, &error));
+            let (out, seed) = (&journal.plan.out, journal.plan.seed);
+            let stem = format!("fuzz-{}-{seed}-{start}", target.name);
+            let log_file = save_beside(out, &stem, ".log", log.as_bytes())
+                .inspect_err(|error| journal.cannot_write(out, error));
             stats.add(&log);
             let mut new = artifacts_in(&artifacts)?;
             // The artifact of an earlier nightly run counts only if its input has failed again.
@@ -141,10 +142,10 @@ impl<M: Checked> Fuzzing<'_, M> {
             new.iter().try_for_each(|artifact| self.note(target, artifact, &log))?;
             if status.is_none() && (journal.proceed)() {
                 let why = format!(
-                    "has not ended {} s after its time, and was stopped: see {}. If it is only slow, raise \
+                    "has not ended {} s after its time, and was stopped{}. If it is only slow, raise \
                      HIGHWATER_STEP_SECONDS",
                     overtime().as_secs(),
-                    log_file.display()
+                    log_file.map_or(String::new(), |file| format!(": see {}", file.display()))
                 );
                 return Ok((Ending::NotRun, why));
             }

@@ -2,7 +2,7 @@
 
 use crate::report::unshrunk;
 use crate::report::{Example, Finding, Symptoms, rank};
-use highwater_base::text::{shell_quoted, typed};
+use highwater_base::text::{published, shell_quoted};
 use highwater_engine::model::Checked;
 use highwater_engine::run::{Failure, NO_PANIC, Scenario};
 use highwater_engine::scenario::Found;
@@ -131,7 +131,7 @@ impl NightlyFinding {
     pub(crate) fn saved_in(self, file: Option<&Path>) -> Self {
         let file = file.map(|file| file.display().to_string());
         let command =
-            file.as_ref().map(|file| format!("{} replay {}", typed(), shell_quoted(file)));
+            file.as_ref().map(|file| format!("{} replay {}", published(), shell_quoted(file)));
         Self { file, command, ..self }
     }
 

@@ -3,7 +3,7 @@
 use crate::report::markdown::{code, escaped, fenced, folded};
 use crate::report::{Ending, NightlyFinding, NightlyResult, Stage, coverage_text};
 use highwater_base::files::name_of;
-use highwater_base::text::{counted, cut, shell_quoted, typed};
+use highwater_base::text::{counted, cut, published, shell_quoted};
 use serde_json::Value;
 use std::path::Path;
 
@@ -97,7 +97,7 @@ impl NightlyFinding {
                 "sh",
                 &format!(
                     "{}{}",
-                    replay.map_or_else(|| format!("{} replay ", typed()), str::to_owned),
+                    replay.map_or_else(|| format!("{} replay ", published()), str::to_owned),
                     shell_quoted(&name)
                 )
             ),

@@ -3,7 +3,7 @@
 mod summary;
 
 use crate::report::coverage::{Coverage, coverage_nonsense, coverage_text};
-use crate::report::{Confidence, SearchVerdict, fixed_in_words};
+use crate::report::{Confidence, SearchVerdict, fixed_in_words, unsaved};
 use highwater_base::sort;
 use highwater_base::text::{counted, shell_quoted, typed};
 use highwater_engine::run::{NO_PANIC, Phase};
@@ -74,7 +74,7 @@ pub struct FindingResult {
     pub count: u64,
     /// The first sequence that was shrunk to this signature.
     pub sequence: u64,
-    /// The scenario file.
+    /// The scenario file; empty if it could not be written.
     pub file: String,
     /// Its content.
     pub scenario: Value,
@@ -123,7 +123,7 @@ pub struct CandidateResult {
     pub sequence: u64,
     /// The signature of the shrunk scenario.
     pub signature: String,
-    /// Its scenario file.
+    /// Its scenario file; empty if it could not be written.
     pub file: String,
     /// Its content.
     pub scenario: Value,
@@ -260,10 +260,15 @@ impl SearchResult {
     fn findings_in_words(causes: &[Vec<&FindingResult>]) -> String {
         let causes = causes.iter().filter_map(|findings| findings.split_first());
         let causes = causes.map(|(first, others)| {
-            let FindingResult { signature, count, file, .. } = first;
+            let FindingResult { signature, count, file, scenario, .. } = first;
             let times = if *count == 1 { "once".into() } else { format!("in {count} sequences") };
-            let file = shell_quoted(file);
-            let mut text = format!("\nfound {signature} ({times})\n  {} replay {file}\n", typed());
+            let mut text = format!("\nfound {signature} ({times})\n");
+            text += &if file.is_empty() {
+                unsaved(scenario)
+            } else {
+                format!("  {} replay {}\n", typed(), shell_quoted(file))
+            };
+            let others: Vec<_> = others.iter().filter(|it| !it.file.is_empty()).collect();
             if !others.is_empty() {
                 let further: BTreeSet<_> = others.iter().map(|it| it.subject()).collect();
                 let further: Vec<_> =

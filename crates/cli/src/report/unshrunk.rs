@@ -43,9 +43,11 @@ pub(crate) fn in_words<M: Checked>(model: &M, failure: &Failure) -> String {
     )
 }
 
-/// The report of a saved run that could not be drawn.
-pub(crate) fn not_drawn<M: Checked>(model: &M, failure: &Failure, file: &Path) -> String {
-    let (words, file) = (in_words(model, failure), shell_quoted(&file.display().to_string()));
+/// The report of a run that could not be drawn, with its file if it is saved.
+pub(crate) fn not_drawn<M: Checked>(model: &M, failure: &Failure, file: Option<&Path>) -> String {
     let why = if stop::failure().is_some() { "The program failed" } else { "Time ran out" };
-    format!("{words}\n\n{why} before the run was drawn. To see it:\n  {} replay {file}\n", typed())
+    let replay = file.map_or(String::new(), |file| {
+        format!(" To see it:\n  {} replay {}", typed(), shell_quoted(&file.display().to_string()))
+    });
+    format!("{}\n\n{why} before the run was drawn.{replay}\n", in_words(model, failure))
 }

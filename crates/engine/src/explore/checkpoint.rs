@@ -111,7 +111,11 @@ impl Checkpoint {
         let file = self.folder.join(IDENTITY_FILE);
         if !self.resume {
             if let Some(there) = self.existing_file()? {
-                let reason = "there is a checkpoint already; continue it with --resume, or give another folder";
+                let reason = if self.is_there() {
+                    "there is a checkpoint already; continue it with --resume, or give another folder"
+                } else {
+                    "exists, and a checkpoint needs this name; move it, or give another folder"
+                };
                 return Err(CheckpointError::new(there, reason));
             }
             let origin = identity.origin();

@@ -5,9 +5,9 @@ use crate::search::batch::{Batch, Job, Round, Unsound};
 use crate::search::distributed::all_rounds;
 use crate::search::groups::Groups;
 use crate::search::{Source, Tally};
-use crate::watch::{Progress, Sightings};
+use crate::watch::{Progress, Sightings, repeating};
 use crate::workers::{Lost, Team, share_of};
-use highwater_base::parallel;
+use highwater_base::{parallel, stop};
 use highwater_types::{PropertyId, Selection};
 use std::ops::Range;
 use std::sync::OnceLock;
@@ -140,6 +140,16 @@ impl<S> Campaign<'_, S> {
             }
         });
         results
+    }
+
+    /// Runs one sequence to its end, only to add its violations to `sightings`.
+    pub(crate) fn repeat<M: Checked>(&self, sightings: &Sightings, sequence: u64)
+    where
+        S: Source<M>,
+    {
+        let job = Job { seed: self.seed, selection: self.selection, check_determinism: false };
+        let run = || stop::exempt(|| repeating(|| self.source.run(&job, sequence..sequence + 1)));
+        self.watched::<M, _>(Some(sightings), |progress| progress.batch(sequence, run));
     }
 
     /// Runs rounds while another thread watches their progress.

@@ -6,8 +6,9 @@ use crate::model::Checked;
 use crate::run::{Failure, Scenario};
 use crate::scenario::ScenarioFile;
 use crate::symmetry::digest;
-use highwater_base::files::replace;
+use highwater_base::files::save_beside;
 use highwater_base::parallel::{self, lock};
+use highwater_base::stop;
 use highwater_types::Selection;
 use std::io::Write;
 use std::path::{Path, PathBuf};
@@ -17,6 +18,8 @@ use std::sync::{Mutex, OnceLock};
 
 /// The exit code of an incomplete check: the step may only be slow.
 const UNDECIDED: u8 = 3;
+/// The same after a request to stop.
+const INTERRUPTED: u8 = 130;
 
 static FOLDER: OnceLock<PathBuf> = OnceLock::new();
 
@@ -46,8 +49,8 @@ impl Unfinished {
         sequence: Option<u64>,
     ) -> Self {
         let file = FOLDER.get().zip(json.as_ref()).and_then(|(folder, json)| {
-            let file = folder.join(format!("unfinished-{:08x}.json", digest(json) as u32));
-            replace(&file, json.as_bytes()).is_ok().then_some(file)
+            let stem = format!("unfinished-{:08x}", digest(json) as u32);
+            save_beside(folder, &stem, ".json", json.as_bytes()).ok()
         });
         let run = match (&file, &json) {
             (Some(file), _) => format!(". The run is saved as {}\n", file.display()),
@@ -101,7 +104,7 @@ pub(super) fn end(report: &dyn Fn() -> Unfinished, is_of_rescuer: bool) {
     let rescuer = lock(&RESCUER);
     let Some(events) = &*rescuer else {
         report();
-        std::process::exit(UNDECIDED.into())
+        std::process::exit(if stop::is_requested() { INTERRUPTED } else { UNDECIDED }.into())
     };
     if is_of_rescuer {
         let _ = events.send(Event::Rescued(None));

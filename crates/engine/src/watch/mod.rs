@@ -17,7 +17,7 @@ pub use crate::run::panics::PanicWords;
 pub use ending::{Unfinished, is_rescuing, rescuing, save_unfinished_in};
 pub use inconclusive::UndecidedRun;
 pub use progress::note_remedy;
-pub(crate) use progress::{Progress, note_undecided, note_violations, sequences};
+pub(crate) use progress::{Progress, note_undecided, note_violations, repeating, sequences};
 pub use sightings::{Sighting, Sightings, Symptom};
 pub use trail::{Trail, is_trailed, trail_all_runs};
 pub use watchdog::{abandon_step, report_hang_to, step_limit, watched};

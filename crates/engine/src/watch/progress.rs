@@ -3,11 +3,11 @@
 use super::inconclusive::UndecidedRun;
 use super::sightings::Sightings;
 use super::trail::set_trailed;
-use super::watchdog::{self, Report, SLOT, Slot, abandon_step, step_limit};
+use super::watchdog::{self, Report, SECONDS_AFTER_STOP, SLOT, Slot, abandon_step, step_limit};
 use crate::run::Failure;
 use highwater_base::parallel::lock;
 use highwater_base::stop;
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::ops::Range;
 use std::sync::atomic::Ordering::Relaxed;
 use std::sync::mpsc::{RecvTimeoutError, channel};
@@ -19,15 +19,31 @@ const PATIENCE_SECONDS_MIN: u64 = 30;
 
 thread_local! {
     static SIGHTINGS: RefCell<Option<Sightings>> = const { RefCell::new(None) };
+    /// See [`repeating`].
+    static IS_REPEATING: Cell<bool> = const { Cell::new(false) };
 }
 
 /// The sequences of `range`, until the process is asked to stop. After the deadline, only the first begins.
 #[inline]
 pub(crate) fn sequences(range: Range<u64>) -> impl Iterator<Item = u64> {
     let first = range.start;
+    let may_run = || !stop::is_requested() || IS_REPEATING.get();
     range
-        .take_while(move |&it| !stop::is_requested() && (it == first || !stop::is_over()))
+        .take_while(move |&it| may_run() && (it == first || !stop::is_over()))
         .inspect(|&sequence| begin(sequence))
+}
+
+/// Runs a sequence again. A report needs it, so it begins even after a request to stop.
+pub(crate) fn repeating<T>(run: impl FnOnce() -> T) -> T {
+    struct End;
+    impl Drop for End {
+        fn drop(&mut self) {
+            IS_REPEATING.set(false);
+        }
+    }
+    IS_REPEATING.set(true);
+    let _end = End;
+    run()
 }
 
 fn begin(sequence: u64) {
@@ -135,10 +151,11 @@ impl Progress {
         result
     }
 
-    /// Looks at all threads, and returns one that has stood still for a quarter of the limit, with its beats.
+    /// Looks at all threads, and returns one that has stood still for a quarter of the limit, with its beats. After a
+    /// request to stop, a second is enough.
     fn stalled(&self) -> Option<(Arc<Slot>, u64)> {
         let mut running = lock(&self.running);
-        let suspicious = step_limit().0 / 4 + 1;
+        let suspicious = if stop::is_requested() { 1 } else { step_limit().0 / 4 + 1 };
         for Running { slot, beats, seconds } in &mut *running {
             let before = std::mem::replace(beats, slot.beats.load(Relaxed));
             *seconds = if before == *beats && !slot.is_in_step() { *seconds + 1 } else { 0 };
@@ -160,18 +177,20 @@ impl Progress {
         SLOT.with(|slot| slot.is_sighting.store(self.sightings.is_some(), Relaxed));
         begin(sequence);
         let _watch = watchdog::begin(Box::new(Drawing(sequence, seed)), true);
-        repeat(sequence);
+        stop::attempt_with_overtime(|| repeating(|| repeat(sequence)));
         // It was only slow, unless it waits for something that the repetition did not.
         let patience = step_limit().0.max(PATIENCE_SECONDS_MIN);
-        let stands_still = |_| {
+        for seconds in 1.. {
             watchdog::renew();
-            goes_on() && stalled.beats.load(Relaxed) == beats
-        };
-        if (0..patience).all(stands_still) {
-            abandon_step(&format!(
-                "is the last of a run that has not ended in {patience} s, although its repetition has: a step waits \
-                 for something outside of the model"
-            ));
+            if !goes_on() || stalled.beats.load(Relaxed) != beats {
+                return;
+            }
+            if seconds >= patience || seconds > SECONDS_AFTER_STOP && stop::is_requested() {
+                return abandon_step(&format!(
+                    "is the last of a run that has not ended in {seconds} s, although its repetition has: a step \
+                     waits for something outside of the model"
+                ));
+            }
         }
     }
 }

@@ -9,7 +9,7 @@ use crate::search::{Campaign, Ended, Results, Source};
 use crate::workers::{Lost, Team, hear_all};
 use highwater_base::parallel::lock;
 use highwater_types::{Numbered, PropertyId, Selection};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
@@ -103,7 +103,8 @@ impl Sightings {
         campaign.run_with(Some(self), proceed, on_progress)
     }
 
-    /// As [`Campaign::run_together`], and learns of the runs that were cut off or inconclusive at any worker.
+    /// As [`Campaign::run_together`], and collects this worker's violations. It also learns of the runs that were cut
+    /// off or inconclusive at any worker, and of their violations if the results may lack some.
     ///
     /// # Errors
     /// If another worker has failed.
@@ -115,20 +116,31 @@ impl Sightings {
         proceed: impl Fn() -> bool + Sync,
         on_progress: impl FnMut(&Results),
     ) -> Result<Results, Lost> {
-        // A worker's own violations may lie beyond the end of the search.
-        let own = Self::default();
         let results =
-            campaign.run_together_with(Some(&own), workers, properties, proceed, on_progress)?;
+            campaign.run_together_with(Some(self), workers, properties, proceed, on_progress)?;
         if results.ended == Ended::Interrupted {
-            for (time, sequence) in hear_all(workers, &own.cut_off())?.into_iter().flatten() {
+            for (time, sequence) in hear_all(workers, &self.cut_off())?.into_iter().flatten() {
                 self.note_cut_off(sequence, time);
             }
         }
-        let inconclusive = lock(&own.inconclusive).clone();
+        // The results leave out the rounds after an unfinished or a last one.
+        if results.ended == Ended::Interrupted || results.groups.is_empty() {
+            let own: Vec<_> = lock(&self.soonest).values().map(|it| it.sequence).collect();
+            let all: BTreeSet<_> = hear_all(workers, &own)?.into_iter().flatten().collect();
+            for sequence in all {
+                self.repeat::<M, S>(campaign, sequence);
+            }
+        }
+        let inconclusive = lock(&self.inconclusive).clone();
         for other in hear_all(workers, &inconclusive)? {
             lock(&self.inconclusive).add(other);
         }
         Ok(results)
+    }
+
+    /// Collects the violations of a sequence that another worker has run, even if time is over.
+    pub fn repeat<M: Checked, S: Source<M>>(&self, campaign: &Campaign<'_, S>, sequence: u64) {
+        campaign.repeat::<M>(self, sequence);
     }
 
     /// The first sequence in which a checker gave up.

@@ -1,8 +1,8 @@
 //! A thread that knows the step of every other thread, and reports one that takes too long, or too much memory.
 
 use super::ending::{self, Unfinished};
-use highwater_base::memory;
 use highwater_base::parallel::lock;
+use highwater_base::{memory, stop};
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::Relaxed};
 use std::sync::{Arc, Mutex, Once, OnceLock, Weak};
 use std::time::Duration;
@@ -12,6 +12,9 @@ const LIMIT_VARIABLE: &str = "HIGHWATER_STEP_SECONDS";
 const SECONDS: u64 = 60;
 /// The same on a thread whose work others can do without, if that is less.
 const DISPENSABLE_SECONDS: u64 = 3;
+
+/// The same after a request to stop. Work that can be cut off between its steps has ended before.
+pub(super) const SECONDS_AFTER_STOP: u64 = 3;
 
 /// Bytes that a step may always take.
 const ALLOWED_BYTES: u64 = 1 << 30;
@@ -173,8 +176,10 @@ fn new_slot() -> Arc<Slot> {
 /// Counts its own wake-ups, so that time in which the whole process is suspended does not count.
 fn watch_all() {
     let (limit, why) = step_limit();
+    let mut since_stop = 0;
     loop {
         std::thread::sleep(Duration::from_secs(1));
+        since_stop += u64::from(stop::is_requested());
         let slots: Vec<_> = lock(&SLOTS).iter().filter_map(Weak::upgrade).collect();
         let used = memory::used().unwrap_or(0);
         for slot in slots {
@@ -200,6 +205,11 @@ fn watch_all() {
             {
                 listener();
             } else if on_hang.is_none() && running.seconds > limit {
+                slot.abandon(&mut step, &why);
+            } else if on_hang.is_none() && running.seconds.min(since_stop) > SECONDS_AFTER_STOP {
+                // CI kills a command soon after SIGTERM, and the run would be lost.
+                let seconds = running.seconds - 1;
+                let why = format!("has not ended in {seconds} s, and the command was told to stop");
                 slot.abandon(&mut step, &why);
             } else if takes_too_much() {
                 let why = format!(

@@ -6,7 +6,9 @@ use crate::family::experiments::EXPERIMENTS;
 use crate::family::runner::ask;
 use clap::Args;
 use highwater_base::text::expected;
-use highwater_cli::lab::{Command, Exit, Failed, Lab, interrupt, print, print_json, thread_pool};
+use highwater_cli::lab::{
+    Command, Exit, Failed, Lab, Pages, interrupt, print, print_json, thread_pool,
+};
 use std::path::PathBuf;
 
 /// Compare replication protocols by experiments
@@ -93,6 +95,7 @@ impl Command for Experiments {
     const NAME: &'static str = "lab";
 
     fn run(&self, _: &Lab) -> Result<Exit, Failed> {
+        Pages::require_folder(self.html.as_deref(), "index.html")?;
         interrupt::listen()?;
         let protocols: Vec<_> = PROTOCOLS
             .iter()

@@ -1,13 +1,27 @@
 //! The folder of a run's files. It lists them, so that the next run removes these, and nothing that a user has added
 //! or changed. The files of commands stay: a reassignment needs its plan until it is verified or cancelled.
 
-use highwater_base::files::{files_in, name_of, replace, save_beside};
+use highwater_base::files::{files_in, name_of, save_beside};
+use highwater_base::own_files::FileKind;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 use xxhash_rust::xxh3::xxh3_64;
 
 const LIST: &str = ".written";
+
+/// Its lines begin with a digest.
+const LIST_FILE: FileKind = FileKind {
+    name: "a list of files",
+    is_own: |it| {
+        it.split_once(' ').is_some_and(|(digest, _)| {
+            digest.len() == 16 && u64::from_str_radix(digest, 16).is_ok()
+        })
+    },
+};
+
+/// Its name is a digest of its content, so other content is an edit of the user's.
+const COMMAND_FILE: FileKind = FileKind { name: "a file", is_own: |_| false };
 
 pub(super) struct Folder<'p> {
     path: &'p Path,
@@ -20,6 +34,7 @@ fn line(file: &Path, content: &[u8]) -> String {
 
 impl<'p> Folder<'p> {
     pub(super) fn emptied(path: &'p Path) -> io::Result<Self> {
+        LIST_FILE.require_place(&path.join(LIST)).map_err(io::Error::other)?;
         if let Ok(list) = fs::read_to_string(path.join(LIST)) {
             // Earlier releases list the files of commands too.
             let is_scenario =
@@ -35,7 +50,7 @@ impl<'p> Folder<'p> {
                     fs::remove_file(file)?;
                 }
             }
-            fs::remove_file(path.join(LIST))?;
+            LIST_FILE.remove(&path.join(LIST)).map_err(io::Error::other)?;
         }
         Ok(Self { path, list: String::new() })
     }
@@ -46,16 +61,18 @@ impl<'p> Folder<'p> {
         Ok(file)
     }
 
-    pub(super) fn keep(&self, file: &Path, content: &str) -> io::Result<()> {
-        fs::create_dir_all(self.path)?;
-        replace(file, content.as_bytes())
+    pub(super) fn keep(file: &Path, content: &str) -> io::Result<()> {
+        if fs::read(file).is_ok_and(|there| there == content.as_bytes()) {
+            return Ok(());
+        }
+        COMMAND_FILE.write(file, content).map_err(io::Error::other)
     }
 
     pub(super) fn close(self) -> io::Result<()> {
         if self.list.is_empty() {
             Ok(())
         } else {
-            replace(&self.path.join(LIST), self.list.as_bytes())
+            LIST_FILE.write(&self.path.join(LIST), &self.list).map_err(io::Error::other)
         }
     }
 }

@@ -84,7 +84,7 @@ impl<'r> Output<'r> {
             }
             details.push(Details { group, saved, remedies });
         }
-        commands.files.iter().try_for_each(|(path, content)| folder.keep(path, content))?;
+        commands.files.iter().try_for_each(|(path, content)| Folder::keep(path, content))?;
         folder.close()?;
         Ok(Self { report, answers, actions, details })
     }

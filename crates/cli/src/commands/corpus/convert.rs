@@ -5,6 +5,7 @@ use crate::lab::{Exit, Failed, Lab};
 use clap::Args;
 use highwater_base::files::replace;
 use highwater_base::input;
+use highwater_base::own_files::cannot_write;
 use std::path::{Path, PathBuf};
 
 /// Rewrite scenario files in the format of this version
@@ -41,10 +42,11 @@ impl Convert {
             if input::read(file).is_ok_and(|there| there == content) {
                 continue;
             }
-            let written = input::packed_like(file, content).and_then(|it| replace(file, &it));
-            written.map_err(|error| {
-                Failed::from(format!("{}: cannot be written: {error}", file.display()))
-            })?;
+            // A link stays a link.
+            let write = |content: Vec<u8>| replace(&file.canonicalize()?, &content);
+            input::packed_like(file, content)
+                .and_then(write)
+                .map_err(|it| cannot_write(file, &it))?;
             print(&format!("{}\n", file.display()))?;
             changed += 1;
         }

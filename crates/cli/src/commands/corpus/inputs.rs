@@ -2,6 +2,7 @@
 
 use crate::lab::Failed;
 use highwater_base::files::{files_in, name_of, save_beside};
+use highwater_base::own_files::cannot_write;
 use highwater_engine::model::Checked;
 use highwater_engine::run::Scenario;
 use highwater_registry::Registration;
@@ -50,7 +51,19 @@ pub(super) fn save_all<M: Checked>(
 
 /// Writes an input into `folder`, named by its digest, and returns its path.
 pub(super) fn save(input: &[u8], folder: &Path) -> Result<PathBuf, Failed> {
-    let name = format!("{:016x}", xxh3_64(input));
-    save_beside(folder, &name, "", input)
-        .map_err(|error| Failed::from(format!("{}: cannot be written: {error}", folder.display())))
+    Ok(save_beside(folder, &name(input), "", input)
+        .map_err(|error| cannot_write(folder, &error))?)
+}
+
+fn name(input: &[u8]) -> String {
+    format!("{:016x}", xxh3_64(input))
+}
+
+/// Whether Highwater or libFuzzer has named this file. Only the name tells, because most models read any bytes as an
+/// input.
+pub(super) fn is_named_by_digest(file: &Path) -> bool {
+    std::fs::read(file).is_ok_and(|input| {
+        let of_libfuzzer = sha1_smol::Sha1::from(&input).digest().to_string();
+        [name(&input), of_libfuzzer].iter().any(|name| *name == name_of(file))
+    })
 }

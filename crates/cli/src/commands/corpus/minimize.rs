@@ -18,7 +18,8 @@ use std::path::PathBuf;
 Coverage consists of branches of the protocol, premises of invariants, and pairs of consecutive operations with the
 answer to the second. (`cargo fuzz cmin` uses edges of the code instead.) Inputs of other versions, and inputs that
 violate an invariant or are undecided, are listed and kept. Without --out, DIR itself is changed: new inputs are
-written before old ones are removed.
+written before old ones are removed. Only files that are named by the digest of their content are removed, as libFuzzer
+and `corpus` name them; the others are listed and kept.
 
 Exit code 0 if all inputs are clean or of another version, 1 if one violates an invariant, 2 for bad input, 3 if
 one is undecided.
@@ -83,6 +84,11 @@ impl Minimize {
         let kept = inputs::save_all(registered, &minimized, out)?;
         if self.out.is_none() {
             for file in old.iter().filter(|file| !kept.contains(*file)) {
+                if !inputs::is_named_by_digest(file) {
+                    let why = "not named by its digest, so it may be no input";
+                    left_alone.push(format!("{}: {why}", file.display()));
+                    continue;
+                }
                 std::fs::remove_file(file).map_err(|error| {
                     Failed::from(format!("{}: cannot be removed: {error}", file.display()))
                 })?;

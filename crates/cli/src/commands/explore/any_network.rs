@@ -4,7 +4,7 @@ use super::{Explore, progress};
 use crate::lab::deadline::print_deadline;
 use crate::lab::options::{require_no_second_phase, require_writable, thread_pool};
 use crate::lab::output::{print_json, warn_of_overflow};
-use crate::lab::{Exit, Failed, interrupt, memory};
+use crate::lab::{Exit, Failed, Pages, interrupt, memory};
 use crate::report::{Finding, ProofReport};
 use highwater_base::stop;
 use highwater_engine::any_network::Task;
@@ -29,7 +29,7 @@ impl Explore {
             );
         }
         require_writable(&self.out)?;
-        self.html.as_deref().map(require_writable).transpose()?;
+        Pages::require_folder(self.html.as_deref(), "explore.html")?;
         interrupt::listen()?;
         print_deadline(self.duration);
         let limit = self.duration.or(self.operations.is_none().then_some(LADDER_TIME));

@@ -1,64 +1,79 @@
 //! The files that describe a nightly run: its summaries, and a page for each finding.
 
 use crate::lab::Failed;
+use crate::lab::options::require_writable;
 use crate::lab::output::width;
-use crate::lab::pages::{Pages, require_place};
 use crate::nightly::Journal;
-use crate::report::{NightlyFinding, NightlyResult, NightlyVerdict};
-use highwater_base::files::replace;
+use crate::report::{NightlyFinding, NightlyResult, NightlyVerdict, SUMMARY_FILES, SummaryFile};
+use highwater_base::page::PAGE;
 use highwater_base::parallel::lock;
 use highwater_engine::model::Checked;
 use highwater_render::Picture;
 use highwater_render::unstable::story_after;
-use serde_json::json;
-use std::collections::BTreeSet;
-use std::path::Path;
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
 use std::sync::Mutex;
 
 /// The summaries in the folder of a nightly run.
 pub(super) struct Summaries<'o> {
     out: &'o Path,
-    /// Those that may stay if they cannot be replaced: this run has written them, and they do not say `clean`.
-    harmless: Mutex<BTreeSet<&'static str>>,
+    /// Those that this run has written.
+    written: Mutex<BTreeMap<&'static str, Written>>,
+}
+
+/// What a summary on the disk says.
+struct Written {
+    is_clean: bool,
+    has_findings: bool,
+    /// Whether no later result has failed to replace it.
+    is_latest: bool,
+}
+
+impl Written {
+    /// Whether it may stay if `result` cannot replace it. It must not tell a reader that nothing is wrong.
+    fn may_stand_for(&self, result: &NightlyResult) -> bool {
+        !self.is_clean && (self.has_findings || result.findings.is_empty())
+    }
 }
 
 impl<'o> Summaries<'o> {
     pub(super) fn new(out: &'o Path) -> Self {
-        Self { out, harmless: Mutex::default() }
+        Self { out, written: Mutex::default() }
+    }
+
+    /// Makes sure that they replace no file of the user's.
+    pub(super) fn require_places(&self) -> Result<(), Failed> {
+        require_writable(self.out)?;
+        let require = |it: &SummaryFile| it.kind.require_place(&self.out.join(it.name));
+        Ok(SUMMARY_FILES.iter().try_for_each(require)?)
+    }
+
+    /// The path of a summary, if it has the latest result.
+    pub(super) fn path(&self, name: &str) -> Option<PathBuf> {
+        lock(&self.written).get(name).filter(|it| it.is_latest).map(|_| self.out.join(name))
     }
 
     /// Writes them all. Returns the errors of those that cannot be written.
     pub(super) fn write(&self, result: &NightlyResult) -> Vec<Failed> {
-        let write = |name, content: String| self.write_one(name, &content, result.verdict);
-        let written = [
-            write("summary.json", format!("{:#}\n", json!(result))),
-            write("summary.md", result.markdown()),
-            require_place(&self.out.join("index.html"))
-                .and_then(|()| write("index.html", result.html())),
-        ];
-        written.into_iter().filter_map(Result::err).collect()
+        SUMMARY_FILES.iter().filter_map(|summary| self.write_one(summary, result).err()).collect()
     }
 
-    fn write_one(
-        &self,
-        name: &'static str,
-        content: &str,
-        verdict: NightlyVerdict,
-    ) -> Result<(), Failed> {
-        let file = self.out.join(name);
-        let mut harmless = lock(&self.harmless);
-        let mut written = replace(&file, content.as_bytes());
-        if written.is_err() && !harmless.contains(name) {
-            // A wrong verdict must not stay. On a full disk, this may also make room.
-            let _ = std::fs::remove_file(&file);
-            written = replace(&file, content.as_bytes());
+    fn write_one(&self, summary: &SummaryFile, result: &NightlyResult) -> Result<(), Failed> {
+        let (file, content) = (self.out.join(summary.name), (summary.content)(result));
+        let mut written = lock(&self.written);
+        if let Err(why) = summary.kind.write(&file, &content) {
+            let earlier = written.remove(summary.name).filter(|it| it.may_stand_for(result));
+            if let Some(earlier) = earlier {
+                written.insert(summary.name, Written { is_latest: false, ..earlier });
+                return Err(why.into());
+            }
+            // On a full disk, this may also make room.
+            let _ = summary.kind.remove(&file);
+            summary.kind.write(&file, &content)?;
         }
-        written.map_err(|error| format!("{}: cannot be written: {error}", file.display()))?;
-        if verdict == NightlyVerdict::Clean {
-            harmless.remove(name);
-        } else {
-            harmless.insert(name);
-        }
+        let is_clean = result.verdict == NightlyVerdict::Clean;
+        let has_findings = !result.findings.is_empty();
+        written.insert(summary.name, Written { is_clean, has_findings, is_latest: true });
         Ok(())
     }
 }
@@ -85,9 +100,9 @@ pub(super) fn write_pages<M: Checked>(
         let picture = Picture { file: file.clone(), ..example.picture.clone() };
         let page =
             format!("findings/{}.html", Path::new(file).file_stem().unwrap_or_default().display());
-        match Pages::write_one(&out.join(&page), &picture.html()) {
+        match PAGE.write(&out.join(&page), &picture.html()) {
             Ok(()) => finding.page = Some(page),
-            Err(failed) => errors.push(failed),
+            Err(why) => errors.push(why.into()),
         }
     }
     errors

@@ -1,8 +1,10 @@
 //! The result of a nightly run for the terminal: its summary, or else a finding for each cause. Then follow the stages, and the next step.
 
-use crate::report::{Ending, NightlyFinding, NightlyResult, NightlyVerdict, Stage, Symptoms};
-use highwater_base::text::{counted, cut, printable};
-use std::path::Path;
+use super::summary::Summaries;
+use crate::report::{
+    Ending, NightlyFinding, NightlyResult, NightlyVerdict, Stage, Symptoms, unsaved,
+};
+use highwater_base::text::{counted, cut, for_terminal, printable};
 
 /// Maximum number of causes that are printed.
 const CAUSES_MAX: usize = 10;
@@ -15,7 +17,7 @@ pub(super) struct Text<'r> {
     pub(super) result: &'r NightlyResult,
     pub(super) limits_sequences: bool,
     pub(super) shows_coverage: bool,
-    pub(super) out: &'r Path,
+    pub(super) summaries: &'r Summaries<'r>,
     /// The story of the gravest finding; may be empty.
     pub(super) story: String,
 }
@@ -39,8 +41,8 @@ impl Text<'_> {
         }
         let mut summary = result.summary();
         let is_clean = result.verdict == NightlyVerdict::Clean;
-        if is_clean {
-            summary.then(&format!("See {}.", self.path("index.html")));
+        if let Some(page) = self.path("index.html").filter(|_| is_clean) {
+            summary.then(&format!("See {page}."));
         }
         let text = if self.shows_coverage { summary.whole_text() } else { summary.text() };
         if is_clean && !self.shows_coverage {
@@ -50,8 +52,9 @@ impl Text<'_> {
         format!("{text}\n{}{tables}{ending}", self.stages())
     }
 
-    fn path(&self, name: &str) -> String {
-        printable(&self.out.join(name).display().to_string())
+    /// The path of a summary, if it could be written.
+    fn path(&self, name: &str) -> Option<String> {
+        self.summaries.path(name).map(|file| printable(&file.display().to_string()))
     }
 
     /// A line for each stage.
@@ -74,7 +77,8 @@ impl Text<'_> {
     /// The gravest finding of each cause, and what its others violate.
     fn findings(&self) -> String {
         let (mut text, causes) = (String::new(), self.result.causes());
-        for cause in causes.iter().take(CAUSES_MAX) {
+        let shown = if self.path("summary.md").is_some() { CAUSES_MAX } else { causes.len() };
+        for cause in causes.iter().take(shown) {
             let NightlyFinding { signature, invariant, operations, explanation, command, .. } =
                 cause[0];
             if let Some((invariant, cause)) = invariant.as_ref().zip(cause[0].cause_in_words()) {
@@ -94,7 +98,11 @@ impl Text<'_> {
                 )));
                 text.extend(paragraph.map(|it| line(&format!("    {it}"))));
             }
-            text.extend(command.iter().map(|command| format!("    {}\n", printable(command))));
+            match (command, &cause[0].scenario) {
+                (Some(it), _) => text.push_str(&format!("    {}\n", printable(&for_terminal(it)))),
+                (None, Some(scenario)) => text.push_str(&unsaved(scenario)),
+                (None, None) => {}
+            }
             let mut others = Vec::new();
             for name in cause[1..].iter().map(|it| it.invariant.as_ref().unwrap_or(&it.signature)) {
                 others.extend((!others.contains(&name.as_str())).then_some(name.as_str()));
@@ -108,8 +116,8 @@ impl Text<'_> {
                 )));
             }
         }
-        if causes.len() > CAUSES_MAX {
-            text.push_str(&format!("and {} more in the summary\n", causes.len() - CAUSES_MAX));
+        if causes.len() > shown {
+            text.push_str(&format!("and {} more in the summary\n", causes.len() - shown));
         }
         if !text.is_empty() {
             text.push('\n');
@@ -119,15 +127,19 @@ impl Text<'_> {
 
     /// The files of a run that is not clean, and what to do next.
     fn ending(&self) -> String {
-        let path = |name| self.path(name);
-        let mut text =
-            format!("the whole result: {}, {}", path("summary.md"), path("summary.json"));
         let has_pages = self.result.findings.iter().any(|finding| finding.page.is_some());
-        if has_pages {
-            text.push_str(&format!("; a page for each finding: {}", path("index.html")));
+        let summaries: Vec<_> =
+            ["summary.md", "summary.json"].into_iter().filter_map(|it| self.path(it)).collect();
+        let mut files = Vec::new();
+        if !summaries.is_empty() {
+            files.push(format!("the whole result: {}", summaries.join(", ")));
+        }
+        if let Some(index) = self.path("index.html").filter(|_| has_pages) {
+            files.push(format!("a page for each finding: {index}"));
         }
         let has_failed = self.result.stages.iter().any(|stage| stage.ending == Ending::NotRun);
         let next = match self.result.verdict {
+            _ if summaries.is_empty() => "make the folder of --out writable, and run again",
             NightlyVerdict::Violated if has_pages => {
                 "replay a finding. To keep it as a test, copy its file to a folder, and name that with --regression"
             }
@@ -144,7 +156,8 @@ impl Text<'_> {
             NightlyVerdict::Incomplete => "raise --for, so that the searches test every invariant",
             NightlyVerdict::Interrupted | NightlyVerdict::Clean => "run again, to the end",
         };
-        format!("{text}\nnext: {next}\n")
+        let files = if files.is_empty() { String::new() } else { files.join("; ") + "\n" };
+        format!("{files}next: {next}\n")
     }
 }
 

@@ -3,7 +3,8 @@
 use crate::lab::Failed;
 use crate::lab::output::error;
 use crate::report::{NightlyResult, Searched};
-use highwater_base::files::{program_digest, replace};
+use highwater_base::files::program_digest;
+use highwater_base::own_files::FileKind;
 use highwater_engine::model::Checked;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -11,6 +12,15 @@ use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
 const FORMAT: &str = "highwater-searched/1";
+
+const FILE: FileKind = FileKind {
+    name: "a file of totals",
+    is_own: |beginning| {
+        const OWN: &str = "{\n  \"format\": \"highwater-searched/";
+        // A cache of CI may have cut it short.
+        beginning.starts_with(OWN) || OWN.starts_with(beginning)
+    },
+};
 
 /// The content of the file. Only nightly runs of the same build are summed, because another build may have new bugs.
 #[derive(Serialize, Deserialize)]
@@ -26,23 +36,27 @@ struct Totals {
     searched: Searched,
 }
 
+/// The file of a model's totals.
+fn file_of<M: Checked>(model: &M, folder: &Path) -> PathBuf {
+    let title = model.title().replace(|letter: char| !letter.is_ascii_alphanumeric(), "-");
+    folder.join(format!("searched-{}-{title}.json", model.name().replace(':', "-")))
+}
+
+/// Makes sure that the totals replace no file of the user's.
+pub(super) fn require_place<M: Checked>(model: &M, folder: &Path) -> Result<(), Failed> {
+    Ok(FILE.require_place(&file_of(model, folder))?)
+}
+
 /// Adds the totals of earlier nightly runs to `result`, and saves the sum in `folder`.
 pub(super) fn add_earlier_nights<M: Checked>(
     result: &mut NightlyResult,
     model: &M,
     folder: &Path,
 ) -> Result<(), Failed> {
-    let title = model.title().replace(|letter: char| !letter.is_ascii_alphanumeric(), "-");
-    let file = folder.join(format!("searched-{}-{title}.json", model.name().replace(':', "-")));
-    let cannot = |what: &str, why: std::io::Error| {
-        Failed::from(format!("{}: cannot be {what}: {why}", file.display()))
-    };
+    let file = file_of(model, folder);
     let Some(tonight) = &result.searched else {
         // Tonight's searches were not clean, so the totals of earlier nightly runs are void.
-        return match std::fs::remove_file(&file) {
-            Err(why) if why.kind() != ErrorKind::NotFound => Err(cannot("removed", why)),
-            _ => Ok(()),
-        };
+        return Ok(FILE.remove(&file)?);
     };
     let parameters = model.own_parameters().into_iter();
     let parameters = parameters.map(|one| json!([one.name(), one.get(model)]));
@@ -61,8 +75,7 @@ pub(super) fn add_earlier_nights<M: Checked>(
             totals.searched.add(&earlier.searched);
         }
     }
-    replace(&file, format!("{:#}\n", json!(totals)).as_bytes())
-        .map_err(|why| cannot("written", why))?;
+    FILE.write(&file, &format!("{:#}\n", json!(totals)))?;
     result.searched = Some(totals.searched);
     result.conclude();
     Ok(())

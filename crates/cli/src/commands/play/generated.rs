@@ -4,11 +4,12 @@ use crate::commands::play::{DriverChoice, Play, Progress, failed};
 use crate::commands::search::SequenceArguments;
 use crate::lab::options::ModelArguments;
 use crate::lab::output::{print, print_json};
-use crate::lab::pages::{Pages, require_place};
+use crate::lab::pages::Pages;
 use crate::lab::{Exit, Failed, Lab, interrupt, parse};
 use clap::parser::ValueSource;
 use clap::{ArgMatches, Args};
 use highwater_base::account::Evidence;
+use highwater_base::page::PAGE;
 use highwater_base::text::{counted, printable};
 use highwater_engine::run::Scenario;
 use highwater_engine::scenario::ScenarioFile;
@@ -99,7 +100,7 @@ impl Play {
         let model = given.configure(registered.strict().clone())?;
         let options = &self.generated;
         let source = registered.sequences.source(&model, &options.drawn.of(registered, &model)?);
-        self.html.as_deref().map(require_place).transpose()?;
+        Pages::require_place(self.html.as_deref())?;
         interrupt::listen()?;
         let folder = self.folder("play")?;
         let started = Instant::now();
@@ -179,7 +180,7 @@ impl Play {
             fs::write(folder.join("again.sh"), again).map_err(failed)?;
         }
         if let (Some(out), Some(found)) = (&self.html, &result.found) {
-            Pages::write_one(out, &found.played.to_html("generated runs"))?;
+            PAGE.write(out, &found.played.to_html("generated runs"))?;
         }
         let (exit, verdict) = verdict(result);
         let mut json = json!({

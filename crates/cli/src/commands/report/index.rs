@@ -1,10 +1,10 @@
 //! `report FILE...`: an index page over many scenarios, and a page for each.
 
-use crate::lab::options::require_writable;
 use crate::lab::output::{print, print_json};
 use crate::lab::pages::{Pages, free_name};
 use crate::lab::{Exit, Failed, Lab};
 use clap::Args;
+use highwater_base::page::PAGE;
 use highwater_base::text::typed;
 use highwater_render::{Index, IndexEntry, Picture};
 use serde_json::json;
@@ -37,13 +37,13 @@ impl IndexOptions {
         }
         let read = |file: &PathBuf| lab.read(file);
         let scenarios = self.files.iter().map(read).collect::<Result<Vec<_>, _>>()?;
-        require_writable(&self.out)?;
-        let mut pages = Pages::default();
-        let mut names = BTreeSet::from(["index.html".to_owned()]);
-        let mut entries = Vec::new();
-        for (file, scenario) in self.files.iter().zip(&scenarios) {
+        Pages::require_folder(Some(&self.out), "index.html")?;
+        let mut taken = BTreeSet::from(["index.html".to_owned()]);
+        let names: Vec<_> = self.files.iter().map(|file| free_name(&mut taken, file)).collect();
+        names.iter().try_for_each(|name| PAGE.require_place(&self.out.join(name)))?;
+        let (mut pages, mut entries) = (Pages::default(), Vec::new());
+        for ((file, scenario), page) in self.files.iter().zip(&scenarios).zip(names) {
             let picture = Picture { file: file.display().to_string(), ..Picture::of(scenario) };
-            let page = free_name(&mut names, file);
             pages.add(self.out.join(&page), &picture.html())?;
             entries.push(IndexEntry::of(&picture, Some(page)));
         }

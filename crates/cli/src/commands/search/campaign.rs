@@ -6,12 +6,12 @@ use super::rescue::PartialResults;
 use super::run::SearchRun;
 use crate::lab::deadline::print_deadline;
 use crate::lab::options::{require_writable, thread_pool};
-use crate::lab::{Exit, Failed, interrupt};
+use crate::lab::{Exit, Failed, Pages, interrupt};
 use highwater_base::stop;
 use highwater_engine::model::Checked;
 use highwater_engine::search::{Campaign, Ended, Results, Source};
 use highwater_engine::watch;
-use std::sync::OnceLock;
+use std::sync::{Arc, OnceLock};
 use std::time::Instant;
 
 impl<M: Checked> SearchRun<'_, M> {
@@ -19,7 +19,7 @@ impl<M: Checked> SearchRun<'_, M> {
         let Self { search, source, selection, .. } = self;
         let range = search.range()?;
         require_writable(&search.out)?;
-        search.html.as_deref().map(require_writable).transpose()?;
+        Pages::require_folder(search.html.as_deref(), "search.html")?;
         interrupt::listen()?;
         let pool = thread_pool(search.threads)?;
         let workers = search.team.workers(None)?;
@@ -34,23 +34,18 @@ impl<M: Checked> SearchRun<'_, M> {
         let started = Instant::now();
         print_deadline(search.duration);
         watch::trail_all_runs(true);
-        let partial = PartialResults::new::<M>(started, campaign.range.start);
-        let whole = || {
-            let mut found = Findings::new(self);
-            match workers {
-                None => pool.install(|| {
-                    let ended = stop::fallible(|| {
-                        let results = self.search(&campaign, &partial, &mut found)?;
-                        self.conclude(&results, started.elapsed(), found)
-                    });
-                    ended.unwrap_or_else(|| self.rescue(&partial, None, true))
-                }),
-                #[cfg(feature = "cluster")]
-                Some(workers) => {
-                    let results = self.search_distributed(&campaign, workers, started)?;
-                    pool.install(|| self.conclude(&results, started.elapsed(), found))
-                }
-            }
+        let partial = Arc::new(PartialResults::new::<M>(started, campaign.range.start));
+        let whole = || match workers {
+            None => pool.install(|| {
+                let mut found = Findings::new(self);
+                let ended = stop::fallible(|| {
+                    let results = self.search(&campaign, &partial, &mut found)?;
+                    self.conclude(&results, started.elapsed(), found)
+                });
+                ended.unwrap_or_else(|| self.rescue(&partial, None, true))
+            }),
+            #[cfg(feature = "cluster")]
+            Some(workers) => self.run_distributed(&campaign, workers, &partial, &pool),
         };
         let ended = watch::rescuing(whole, &|step, may_run| {
             Exit::code_of(self.rescue(&partial, Some(step), may_run))
@@ -71,7 +66,7 @@ impl<M: Checked> SearchRun<'_, M> {
         let (number, started) = (campaign.range.end - campaign.range.start, partial.started);
         let progress = progress::of_search(number, self.search.duration);
         let failed = OnceLock::new();
-        let save = || self.sighted.save(self.search, campaign.source, &progress);
+        let save = || self.sighted.save(campaign.source, &progress);
         let proceed = || {
             save();
             let has_failed = failed.get().is_some() || stop::failure().is_some();

@@ -10,17 +10,18 @@ use crate::report::{
     CandidateResult, Coverage, Finding, GRAVE, GroupResult, SEARCH_FORMAT, SearchResult,
     SearchVerdict, picture_of, survey, worth_shrinking,
 };
+use highwater_base::own_files::cannot_write;
 use highwater_base::stop;
 use highwater_engine::model::Checked;
 use highwater_engine::search::shrink::Target;
 use highwater_engine::search::{Ended, Group, Groups, Results, Shrunk};
 use highwater_engine::system::nondeterminism;
-use serde_json::json;
+use serde_json::{Value, json};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-/// Findings with their files.
-type SavedFindings<M> = Vec<(PathBuf, Finding<M>)>;
+/// Findings, each with its file if that could be written.
+type SavedFindings<M> = Vec<(Option<PathBuf>, Finding<M>)>;
 
 impl<M: Checked> SearchRun<'_, M> {
     /// Shrinks, saves and prints the results.
@@ -45,11 +46,6 @@ impl<M: Checked> SearchRun<'_, M> {
                 "seed {seed}: no operation was run: --for is too short, or no operation with a weight can be applied"
             )));
         }
-        if !search.team.is_first() {
-            eprintln!("done: process 0 prints the result");
-            let verdict = self.result(results, Vec::new(), searched).verdict;
-            return Ok(if results.groups.is_empty() { verdict.into() } else { Exit::Violated });
-        }
         let groups = if search.keeps_going() {
             results.groups.clone()
         } else {
@@ -68,7 +64,7 @@ impl<M: Checked> SearchRun<'_, M> {
         let next = found.report(&result, &findings)?;
         let exit = self.exit(&result, results)?;
         for printed in found.printed() {
-            if findings.iter().all(|it| it.0 != printed.0) {
+            if findings.iter().all(|it| it.1.file_name() != printed.1.file_name()) {
                 findings.push(printed);
             }
         }
@@ -86,11 +82,14 @@ impl<M: Checked> SearchRun<'_, M> {
     fn write_pages(
         &self,
         result: &SearchResult,
-        findings: &[(&Path, &Finding<M>)],
+        findings: &[(Option<&Path>, &Finding<M>)],
     ) -> Result<(), Failed> {
         let Some(folder) = &self.search.html else { return Ok(()) };
         let mut pages = Pages::default();
-        let add = |(file, finding): &(&Path, &Finding<M>)| {
+        let add = |&(file, finding): &(Option<&Path>, &Finding<M>)| {
+            // The page of an unsaved finding offers its scenario under this name.
+            let name = finding.file_name();
+            let file = file.unwrap_or(Path::new(&name));
             let picture = in_time(self.search.shrink_for, || picture_of(finding));
             if picture.is_none() {
                 error(&format!(
@@ -126,18 +125,15 @@ impl<M: Checked> SearchRun<'_, M> {
             let mut result = group_result(target, group);
             for one in shrunk.iter().filter(|one| one.target == target) {
                 let finding = self.finding(one);
-                let file = finding.save(&self.search.out).unwrap_or_else(|error| {
-                    let file = self.search.out.join(finding.file_name());
-                    let failed = format!("{}: cannot be written: {error}", file.display());
-                    unsaved.get_or_insert(Failed::from(failed));
-                    file
-                });
+                let failed = |error| Failed::from(cannot_write(&self.search.out, &error));
+                let file =
+                    finding.save(&self.search.out).map_err(|it| unsaved = Some(failed(it))).ok();
                 result.candidates.push(CandidateResult {
                     operation: one.candidate.operation,
                     sequence: one.candidate.sequence,
                     scenario: finding.file.to_value(),
                     signature: finding.signature.clone(),
-                    file: file.display().to_string(),
+                    file: file_field(file.as_deref()),
                 });
                 saved.push((file, finding));
             }
@@ -146,7 +142,7 @@ impl<M: Checked> SearchRun<'_, M> {
         (results, saved, unsaved)
     }
 
-    fn result(
+    pub(super) fn result(
         &self,
         results: &Results,
         groups: Vec<GroupResult>,
@@ -243,11 +239,15 @@ impl<M: Checked> SearchRun<'_, M> {
 fn shown<'f, M: Checked>(
     result: &SearchResult,
     saved: &'f SavedFindings<M>,
-) -> Vec<(&'f Path, &'f Finding<M>)> {
-    let saved_as =
-        |file: &String| saved.iter().find(|(saved, _)| saved.display().to_string() == *file);
-    let shown = result.findings.iter().filter_map(|finding| saved_as(&finding.file));
-    shown.map(|(file, finding)| (file.as_path(), finding)).collect()
+) -> Vec<(Option<&'f Path>, &'f Finding<M>)> {
+    let of = |scenario: &Value| saved.iter().find(|(_, it)| it.file.to_value() == *scenario);
+    let shown = result.findings.iter().filter_map(|finding| of(&finding.scenario));
+    shown.map(|(file, finding)| (file.as_deref(), finding)).collect()
+}
+
+/// The field `file` of a finding in the result.
+pub(super) fn file_field(file: Option<&Path>) -> String {
+    file.map_or(String::new(), |file| file.display().to_string())
 }
 
 fn group_result(target: Target, group: &Group) -> GroupResult {

@@ -1,18 +1,23 @@
 //! Searches as one of several workers.
 
+use super::findings::Findings;
 use super::progress;
+use super::rescue::PartialResults;
 use super::run::SearchRun;
+use crate::lab::output::error;
 use crate::lab::workers::connect::share_threads;
 use crate::lab::{Exit, Failed, interrupt};
 use highwater_base::stop;
 use highwater_engine::model::Checked;
-use highwater_engine::search::{Campaign, Results, Source, Stop};
-use highwater_engine::team::{Different, Lost, Workers, run_on, who_differs, who_has_changed};
+use highwater_engine::search::{Campaign, Ended, Results, Source, Stop};
+use highwater_engine::team::{
+    Different, Lost, Workers, hear_all, run_on, who_differs, who_has_changed,
+};
 use highwater_types::Selection;
 use serde_json::json;
+use std::collections::BTreeSet;
 use std::ops::Range;
 use std::sync::Arc;
-use std::time::Instant;
 use xxhash_rust::xxh3::xxh3_64;
 
 /// Number of sequences that workers of different builds compare, to detect different models.
@@ -27,17 +32,6 @@ enum WorkerError {
 impl From<Lost> for WorkerError {
     fn from(lost: Lost) -> Self {
         Self::Lost(lost)
-    }
-}
-
-impl From<WorkerError> for Failed {
-    fn from(trouble: WorkerError) -> Self {
-        match trouble {
-            WorkerError::Different(different) => Self::from(different.to_string()),
-            WorkerError::Lost(lost) => {
-                Self(format!("{lost}. There is no verdict; start again"), Exit::Undecided)
-            }
-        }
     }
 }
 
@@ -66,15 +60,48 @@ fn first_results<M: Checked, S: Source<M>>(
 }
 
 impl<M: Checked> SearchRun<'_, M> {
-    /// Searches as one of several workers. All workers get the same results.
-    pub(super) fn search_distributed<S: Source<M>>(
+    /// Searches as one of several workers. Process 0 concludes, or, if a process is lost, every other one.
+    pub(super) fn run_distributed<S: Source<M>>(
         &self,
         campaign: &Campaign<'_, S>,
         workers: Workers,
-        started: Instant,
-    ) -> Result<Results, Failed> {
+        partial: &Arc<PartialResults>,
+        pool: &rayon::ThreadPool,
+    ) -> Result<Exit, Failed> {
         share_threads(self.search.threads)?;
-        let (source, duration) = (Arc::clone(&self.source), self.search.duration);
+        let results = match self.search_together(campaign, workers, Arc::clone(partial)) {
+            Ok(results) if self.search.team.is_first() => results,
+            Ok(results) => {
+                // Process 0 has saved a run of each violation.
+                self.sighted.remove();
+                eprintln!("done: process 0 prints the result");
+                let verdict = self.result(&results, Vec::new(), partial.started.elapsed()).verdict;
+                return Ok(if results.groups.is_empty() { verdict.into() } else { Exit::Violated });
+            }
+            Err(WorkerError::Different(different)) => return Err(different.into()),
+            Err(WorkerError::Lost(lost)) => {
+                let results = self.results_so_far(partial);
+                if results.groups.is_empty() {
+                    let why = format!("{lost}. There is no verdict; start again");
+                    return Err(Failed(why, Exit::Undecided));
+                }
+                error(&format!("{lost}. The search ends here, with the violations so far"));
+                Results { ended: Ended::Stopped, ..results }
+            }
+        };
+        pool.install(|| self.conclude(&results, partial.started.elapsed(), Findings::new(self)))
+    }
+
+    /// All workers get the same results. Each saves the violations that it sees, and process 0 those of the others too.
+    fn search_together<S: Source<M>>(
+        &self,
+        campaign: &Campaign<'_, S>,
+        workers: Workers,
+        partial: Arc<PartialResults>,
+    ) -> Result<Results, WorkerError> {
+        let (source, sighted) = (Arc::clone(&self.source), Arc::clone(&self.sighted));
+        let (started, duration) = (partial.started, self.search.duration);
+        let is_first = self.search.team.is_first();
         let Campaign { seed, ref range, selection, stop, check_determinism, .. } = *campaign;
         let range = range.clone();
         let properties = self.model.properties();
@@ -85,7 +112,6 @@ impl<M: Checked> SearchRun<'_, M> {
             "options": self.options(),
             "checks_determinism": check_determinism,
         });
-        let sightings = self.sighted.sightings.clone();
         let results = run_on(workers, move |team| {
             if let Some(different) = who_differs(team, &work)? {
                 return Err(WorkerError::Different(different));
@@ -98,28 +124,43 @@ impl<M: Checked> SearchRun<'_, M> {
             let campaign = Campaign { source, seed, range, selection, stop, check_determinism };
             let bar = progress::of_search(campaign.range.end - campaign.range.start, duration);
             let is_in_time = || duration.is_none_or(|limit| started.elapsed() < limit);
+            let save = || sighted.save(&**source, &bar);
+            let proceed = || {
+                save();
+                !interrupt::is_requested() && is_in_time()
+            };
+            let mut repeated = BTreeSet::new();
+            let on_round = |results: &Results| {
+                // Other workers send only the numbers of their violating sequences.
+                for (_, group) in results.groups.iter().filter(|_| is_first) {
+                    if repeated.insert(group.candidates[0].sequence) {
+                        sighted.sightings.repeat::<M, _>(&campaign, group.candidates[0].sequence);
+                    }
+                }
+                save();
+                partial.set(results);
+                progress::show(&bar, results, started);
+            };
             let results = stop::within(duration, || {
-                sightings.run_together::<M, _>(
+                sighted.sightings.run_together::<M, _>(
                     &campaign,
                     team,
                     &properties,
-                    || !interrupt::is_requested() && is_in_time(),
-                    |results| progress::show(&bar, results, started),
+                    proceed,
+                    on_round,
                 )
             });
+            save();
             bar.finish_and_clear();
-            Ok(results?)
+            let mut results = results?;
+            if results.ended == Ended::Interrupted || results.groups.is_empty() {
+                sighted.add_to(&mut results.groups);
+            }
+            // No process removes its files before process 0 has its own.
+            hear_all(team, &())?;
+            Ok(results)
         })?;
         let first = results.into_iter().next();
-        let results =
-            first.unwrap_or_else(|| unreachable!("at least one worker returned a result"));
-        // Other workers send only the numbers of their violating sequences.
-        for (_, group) in results.groups.iter().filter(|_| self.search.team.is_first()) {
-            let sequence = group.candidates[0].sequence;
-            let again = Campaign { range: sequence..sequence + 1, ..*campaign };
-            self.sighted.sightings.run::<M, _>(&again, || true, |_| ());
-            self.sighted.save(self.search, campaign.source, &indicatif::ProgressBar::hidden());
-        }
-        Ok(results)
+        Ok(first.unwrap_or_else(|| unreachable!("at least one worker returned a result")))
     }
 }

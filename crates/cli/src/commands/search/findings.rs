@@ -1,5 +1,6 @@
 //! Shrinks the violations of a search, and prints one finding for each cause, as soon as it is known.
 
+use super::conclusion::file_field;
 use super::progress::explaining;
 use super::run::SearchRun;
 use crate::commands::shrink::CUT_SHORT;
@@ -30,8 +31,8 @@ pub(super) struct Findings<'r, M: Checked> {
     is_cut_short: bool,
     /// The explained runs, each with the signature of the finding from which it comes.
     examples: Vec<(String, Example<M>)>,
-    /// The files of the printed examples, by their usual names.
-    printed: BTreeMap<String, PathBuf>,
+    /// The files of the printed examples, by their usual names; `None` if one could not be written.
+    printed: BTreeMap<String, Option<PathBuf>>,
     /// The story of the first finding, and what to do about it.
     next: String,
 }
@@ -220,17 +221,18 @@ impl<'r, M: Checked> Findings<'r, M> {
                 continue;
             }
             // The end of the search reports a folder that cannot be written.
-            let saved = stop::within(search.shrink_for, || example.save(&search.out));
-            let file = saved.as_ref().map_or_else(|_| search.out.join(&name), PathBuf::clone);
+            let file = stop::within(search.shrink_for, || example.save(&search.out)).ok();
             if self.printed.is_empty() {
                 let report = picture.coloured_text_of_a_finding(width());
-                self.next = story_after(&report, picture, width())
-                    + &next_steps(&example.file, picture, &file, &search.out);
+                self.next = story_after(&report, picture, width());
+                if let Some(file) = &file {
+                    self.next += &next_steps(&example.file, picture, file, &search.out);
+                }
                 print(&report)?;
             } else {
                 print(&format!("\n{}", picture.text_without_the_run()))?;
             }
-            if search.keeps_going() && saved.is_ok() {
+            if let Some(file) = file.as_ref().filter(|_| search.keeps_going()) {
                 print(&format!("saved as {}\n", file.display()))?;
             }
             self.printed.insert(name, file);
@@ -242,7 +244,7 @@ impl<'r, M: Checked> Findings<'r, M> {
     pub(super) fn report(
         &mut self,
         result: &SearchResult,
-        findings: &[(&Path, &Finding<M>)],
+        findings: &[(Option<&Path>, &Finding<M>)],
     ) -> Result<String, Failed> {
         let search = self.run.search;
         let cut_short = if self.is_cut_short { CUT_SHORT } else { "" };
@@ -260,7 +262,7 @@ impl<'r, M: Checked> Findings<'r, M> {
             if let Some(case) =
                 cases.min_by_key(|it| it.scenario.operations != finding.file.scenario.operations)
             {
-                print(&unshrunk::not_drawn(&case.scenario.model, &case.failure, file))?;
+                print(&unshrunk::not_drawn(&case.scenario.model, &case.failure, *file))?;
             }
         }
         if search.keep_going && !result.stopped {
@@ -271,10 +273,10 @@ impl<'r, M: Checked> Findings<'r, M> {
         Ok(std::mem::take(&mut self.next))
     }
 
-    /// The printed runs, each with its file.
-    pub(super) fn printed(&self) -> impl Iterator<Item = (&Path, &Finding<M>)> {
+    /// The printed runs, each with its file if it is saved.
+    pub(super) fn printed(&self) -> impl Iterator<Item = (Option<&Path>, &Finding<M>)> {
         let all = self.examples.iter().map(|(_, example)| &example.finding);
-        all.filter_map(|it| Some((self.printed.get(&it.file_name())?.as_path(), it)))
+        all.filter_map(|it| Some((self.printed.get(&it.file_name())?.as_deref(), it)))
     }
 
     /// The result, with the printed example of each cause.
@@ -289,7 +291,7 @@ impl<'r, M: Checked> Findings<'r, M> {
                 operation: example.file.scenario.operations.len(),
                 count: counts.map(|it| it.count).max().unwrap_or(1),
                 sequence: example.file.found.map_or(0, |found| found.sequence),
-                file: self.printed[&example.file_name()].display().to_string(),
+                file: file_field(self.printed[&example.file_name()].as_deref()),
                 scenario: example.file.to_value(),
             }
         };

@@ -34,6 +34,13 @@ impl PartialResults {
 }
 
 impl<M: Checked> SearchRun<'_, M> {
+    /// The results of the complete rounds, with all violations that were seen.
+    pub(super) fn results_so_far(&self, partial: &PartialResults) -> Results {
+        let mut results = lock(&partial.results).clone();
+        self.sighted.add_to(&mut results.groups);
+        results
+    }
+
     /// Concludes with the violations that were seen, also in the run that leads to `step`.
     pub(super) fn rescue(
         &self,
@@ -41,8 +48,7 @@ impl<M: Checked> SearchRun<'_, M> {
         step: Option<&Unfinished>,
         may_run: bool,
     ) -> Result<Exit, Failed> {
-        let mut results = lock(&partial.results).clone();
-        self.sighted.add_to(&mut results.groups);
+        let results = self.results_so_far(partial);
         if may_run
             && let Some(ended) =
                 stop::fallible(|| self.conclude_early(results.clone(), partial, step))
@@ -66,7 +72,7 @@ impl<M: Checked> SearchRun<'_, M> {
         partial: &PartialResults,
         step: Option<&Unfinished>,
     ) -> Result<Exit, Failed> {
-        self.sighted.save(self.search, &**self.source, &ProgressBar::hidden());
+        self.sighted.save(&**self.source, &ProgressBar::hidden());
         let is_new =
             |groups: &Groups, failure| groups.iter().all(|(it, _)| it != Target::of(failure));
         let mut found = Findings::new(self);
@@ -100,6 +106,10 @@ impl<M: Checked> SearchRun<'_, M> {
 }
 
 /// A step that has not ended may only be slow, but a failure is the fault of the program.
-const fn without_violation(step: Option<&Unfinished>) -> Exit {
-    if step.is_some() { Exit::Undecided } else { Exit::BadInput }
+fn without_violation(step: Option<&Unfinished>) -> Exit {
+    match step {
+        Some(_) if stop::is_requested() => Exit::Interrupted,
+        Some(_) => Exit::Undecided,
+        None => Exit::BadInput,
+    }
 }

@@ -30,7 +30,7 @@ pub(super) struct SearchRun<'s, M: Checked> {
     pub(super) lengths: RangeInclusive<u32>,
     /// The checked properties.
     pub(super) selection: Selection,
-    pub(super) sighted: UnshrunkRuns,
+    pub(super) sighted: Arc<UnshrunkRuns>,
 }
 
 /// The error for a violation that did not recur when its sequence was repeated for shrinking.

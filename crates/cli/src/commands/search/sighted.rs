@@ -15,41 +15,50 @@ use std::collections::BTreeSet;
 use std::path::PathBuf;
 use std::sync::Mutex;
 
-#[derive(Default)]
 pub(super) struct UnshrunkRuns {
     pub(super) sightings: Sightings,
+    out: PathBuf,
+    seed: u64,
+    is_json: bool,
+    /// Begins the names of the files. Processes may share a folder, and each removes only its own.
+    prefix: String,
     /// The kinds of violations whose run is saved, or being saved.
     claimed: Mutex<BTreeSet<(PropertyId, &'static str)>>,
     files: Mutex<Vec<PathBuf>>,
 }
 
 impl UnshrunkRuns {
+    pub(super) fn new(search: &super::Search) -> Self {
+        let prefix = match search.team.process() {
+            0 => "unshrunk".into(),
+            process => format!("unshrunk-process-{process}"),
+        };
+        let (sightings, claimed, files) = Default::default();
+        let (out, seed, is_json) = (search.out.clone(), search.seed, search.json);
+        Self { sightings, out, seed, is_json, prefix, claimed, files }
+    }
+
     /// Saves a run of each new kind of violation, and announces the very first.
-    pub(super) fn save<M: Checked>(
-        &self,
-        search: &super::Search,
-        source: &dyn Source<M>,
-        bar: &ProgressBar,
-    ) {
+    pub(super) fn save<M: Checked>(&self, source: &dyn Source<M>, bar: &ProgressBar) {
         let new =
             self.sightings.filtered(&|it| !lock(&self.claimed).contains(&(it.property, it.kind)));
         for (symptom, sighting) in new {
-            let Some(case) = unshrunk::drawn(source, search.seed, &sighting) else { continue };
+            let Some(case) = unshrunk::drawn(source, self.seed, &sighting) else { continue };
             // Not sooner: if drawing blocks, another thread must save the run.
             if !lock(&self.claimed).insert((symptom.property, symptom.kind)) {
                 continue;
             }
             let finding =
-                Finding::new(&case, Some(Found { seed: search.seed, sequence: sighting.sequence }));
+                Finding::new(&case, Some(Found { seed: self.seed, sequence: sighting.sequence }));
             let (stem, json) =
-                (format!("unshrunk-{}", finding.file_stem()), finding.file.to_json());
+                (format!("{}-{}", self.prefix, finding.file_stem()), finding.file.to_json());
             // The end of the search reports a folder that cannot be written.
-            let Ok(file) = save_beside(&search.out, &stem, ".json", json.as_bytes()) else {
+            let Ok(file) = save_beside(&self.out, &stem, ".json", json.as_bytes()) else {
                 continue;
             };
             let mut files = lock(&self.files);
             // Scripts may read both streams of a quick search as JSON.
-            if files.is_empty() && (!search.json || source.is_slow()) {
+            if files.is_empty() && (!self.is_json || source.is_slow()) {
                 let words = unshrunk::announcement(finding.property.name(), &file);
                 bar.suspend(|| error(&format!("{words} until it is shrunk")));
             }

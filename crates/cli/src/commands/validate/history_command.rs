@@ -7,6 +7,7 @@ use crate::commands::validate::history::{
 use crate::lab::{Exit, Failed, Pages, interrupt, print, print_json, thread_pool};
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 use clap::{Args, ValueEnum};
+use highwater_base::page::PAGE;
 use highwater_base::verdict::{CLEAN, UNDECIDED, VIOLATED};
 use serde_json::Value;
 use std::path::PathBuf;
@@ -130,6 +131,7 @@ fn with(account: Option<Account>, (mut text, mut json, verdict): Printed) -> Pri
 
 impl History {
     pub(in crate::commands::validate) fn run(&self) -> Result<Exit, Failed> {
+        Pages::require_place(self.html.as_deref())?;
         interrupt::listen()?;
         if self.isolation.is_some() && self.model != Objects::ListAppend {
             return Err(Failed::from("--isolation is for --model list-append"));
@@ -171,7 +173,7 @@ impl History {
         let answer = pool.install(|| account_objects(&self.file, &question, &go_on));
         let (answer, account) = answer.map_err(|error| Failed::from(error.to_string()))?;
         if let Some(out) = &self.html {
-            Pages::write_one(out, &answer.report.to_html())?;
+            PAGE.write(out, &answer.report.to_html())?;
         }
         Ok(with(account, (answer.to_text(), answer.to_json(), answer.report.verdict())))
     }

@@ -3,6 +3,7 @@
 use crate::commands::validate::kafka::{Filter, Folder, Report, validate};
 use crate::lab::{Exit, Failed, Pages, print, print_json, thread_pool};
 use clap::Args;
+use highwater_base::page::PAGE;
 use indicatif::{ProgressBar, ProgressStyle};
 use std::path::PathBuf;
 
@@ -40,6 +41,7 @@ pub(in crate::commands::validate) struct Kafka {
 
 impl Kafka {
     pub(in crate::commands::validate) fn run(&self) -> Result<Exit, Failed> {
+        Pages::require_place(self.html.as_deref())?;
         let folders: Result<Vec<_>, _> =
             self.folders.iter().map(|path| Folder::read(path)).collect();
         let folders = folders.map_err(|error| Failed::from(error.to_string()))?;
@@ -58,7 +60,7 @@ impl Kafka {
             return Err(Failed::from("there is no such partition in these folders"));
         }
         if let Some(file) = &self.html {
-            Pages::write_one(file, &report.to_html())?;
+            PAGE.write(file, &report.to_html())?;
         }
         if self.json {
             print_json(&report.to_json())?;

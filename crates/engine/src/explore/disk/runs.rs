@@ -48,16 +48,18 @@ fn name(number: u32) -> String {
     format!("run-{number:05}")
 }
 
+/// The number of the run with this file name; `None` for another file, such as `run-notes.txt`.
+fn number_of(file: &str) -> Option<u32> {
+    file.strip_prefix("run-")?.parse().ok().filter(|&number| name(number) == file)
+}
+
 impl Runs {
     /// Opens the named runs, and deletes files written later.
     pub(super) fn open(folder: &Path, kind: Kind, named: &[RunEntry]) -> Result<Self> {
         let files = highwater_base::files::files_in(folder);
         for file in files.map_err(|error| CheckpointError::read_failed(folder, &error))? {
-            let is_named =
-                |one: &RunEntry| highwater_base::files::name_of(&file) == name(one.number);
-            if highwater_base::files::name_of(&file).starts_with("run-")
-                && !named.iter().any(is_named)
-            {
+            let number = number_of(&highwater_base::files::name_of(&file));
+            if number.is_some_and(|number| named.iter().all(|one| one.number != number)) {
                 std::fs::remove_file(&file)
                     .map_err(|error| CheckpointError::write_failed(&file, &error))?;
             }

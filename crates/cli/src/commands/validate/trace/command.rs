@@ -5,12 +5,16 @@ use crate::lab::options::InvariantOptions;
 use crate::lab::{Exit, Failed, Lab, Pages, parse, print, print_json, width};
 use bytesize::ByteSize;
 use clap::Args;
-use highwater_base::files::replace;
+use highwater_base::own_files::FileKind;
+use highwater_base::page::PAGE;
 use highwater_engine::model::Checked;
 use highwater_trace::{Ending, Fit, Found, Line, Trace, TraceError, TraceFile, TraceModel};
 use serde_json::{Value, json};
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::sync::Arc;
+
+/// A scenario may be a finding that the user keeps, so none is replaced.
+const SCENARIO: FileKind = FileKind { name: "a file", is_own: |_| false };
 
 /// The traces to check, and the output options.
 #[derive(Args, Debug)]
@@ -59,6 +63,8 @@ pub(in crate::commands::validate) struct TraceCommand {
 
 impl TraceCommand {
     pub(in crate::commands::validate) fn run(&self, lab: &Lab) -> Result<Exit, Failed> {
+        Pages::require_place(self.html.as_deref())?;
+        self.scenario_out.as_deref().map(|out| SCENARIO.require_place(out)).transpose()?;
         let traces =
             self.files.iter().map(|file| TraceFile::read(file)).collect::<Result<Vec<_>, _>>()?;
         let fit = self.fit(lab, &traces)?;
@@ -73,7 +79,7 @@ impl TraceCommand {
         });
         let report = TraceReport::of_files(traces, |model| self.select(model))?;
         if let Some(out) = &self.html {
-            Pages::write_one(out, &report.picture().html())?;
+            PAGE.write(out, &report.picture().html())?;
         }
         if self.json {
             let mut json = report.to_json();
@@ -125,15 +131,10 @@ impl TraceCommand {
             let why = "--against takes one FILE: it needs the order of all events";
             return Err(Failed::from(why));
         };
-        let failed = |out: &Path, why: String| Failed::from(format!("{}: {why}", out.display()));
-        if let Some(out) = self.scenario_out.as_deref().filter(|out| out.exists()) {
-            return Err(failed(out, "already exists; choose another name".into()));
-        }
         require_beginning(trace)?;
         let fit = lab.fit_within(model, trace, self.max_states, self.max_memory)?;
         if let (Some(out), Ending::Fits(found)) = (&self.scenario_out, &fit.ending) {
-            replace(out, found.scenario.as_bytes())
-                .map_err(|error| failed(out, format!("cannot be written: {error}")))?;
+            SCENARIO.write(out, &found.scenario)?;
         }
         Ok(Some(fit))
     }
