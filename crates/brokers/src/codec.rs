@@ -1,11 +1,13 @@
 //! Decompresses record batches.
 
 use crate::batch::Batch;
+use ruzstd::decoding::StreamingDecoder;
+use ruzstd::decoding::errors::{FrameDecoderError, ReadFrameHeaderError};
 use std::borrow::Cow;
 use std::io::Read;
 
 /// Maximum size of decompressed records. Brokers accept no larger batch.
-const DECOMPRESSED_BYTES_MAX: u64 = 1 << 30;
+const DECOMPRESSED_BYTES_MAX: usize = 1 << 30;
 
 impl Batch {
     /// The records of a batch, decompressed if necessary. `None` if that is impossible.
@@ -14,37 +16,57 @@ impl Batch {
     }
 }
 
+/// Reads as much as Kafka does: all gzip members, snappy streams and zstd frames, but only the first lz4 frame.
 fn decompressed(codec: i16, records: &[u8]) -> Option<Cow<'_, [u8]>> {
-    match codec {
-        0 => Some(Cow::Borrowed(records)),
-        1 => all_of(flate2::read::MultiGzDecoder::new(records)),
-        2 => snappy(records),
-        3 => all_of(lz4_flex::frame::FrameDecoder::new(records)),
-        4 => all_of(ruzstd::decoding::StreamingDecoder::new(records).ok()?),
-        _ => None,
-    }
-}
-
-fn all_of(decoder: impl Read) -> Option<Cow<'static, [u8]>> {
     let mut bytes = Vec::new();
-    decoder.take(DECOMPRESSED_BYTES_MAX).read_to_end(&mut bytes).ok()?;
+    match codec {
+        0 => return Some(Cow::Borrowed(records)),
+        1 => append(flate2::read::MultiGzDecoder::new(records), &mut bytes)?,
+        2 => snappy(records, &mut bytes)?,
+        3 => append(lz4_flex::frame::FrameDecoder::new(records), &mut bytes)?,
+        4 => zstd(records, &mut bytes)?,
+        _ => return None,
+    }
     Some(Cow::Owned(bytes))
 }
 
-/// Decompresses snappy. Java clients wrap its blocks in a frame: sixteen bytes, then each block after its length.
-fn snappy(records: &[u8]) -> Option<Cow<'static, [u8]>> {
-    const MAGIC: &[u8] = b"\x82SNAPPY\0";
-    if !records.starts_with(MAGIC) {
-        return snappy_block(records).map(Cow::Owned);
+/// Appends the decoder's output. `None` if it fails, or exceeds the maximum size.
+fn append(decoder: impl Read, bytes: &mut Vec<u8>) -> Option<()> {
+    let room = DECOMPRESSED_BYTES_MAX - bytes.len();
+    let added = decoder.take(room as u64 + 1).read_to_end(bytes).ok()?;
+    (added <= room).then_some(())
+}
+
+fn zstd(mut rest: &[u8], bytes: &mut Vec<u8>) -> Option<()> {
+    while !rest.is_empty() {
+        match StreamingDecoder::new(&mut rest) {
+            Ok(frame) => append(frame, bytes)?,
+            Err(FrameDecoderError::ReadFrameHeaderError(ReadFrameHeaderError::SkipFrame {
+                length,
+                ..
+            })) => rest = rest.get(length as usize..)?,
+            Err(_) => return None,
+        }
     }
-    let mut rest = records.get(16..)?;
-    let mut bytes = Vec::new();
+    Some(())
+}
+
+/// Decompresses snappy. Java clients wrap its blocks in a stream: sixteen bytes, then each block after its length.
+fn snappy(mut rest: &[u8], bytes: &mut Vec<u8>) -> Option<()> {
+    const MAGIC: &[u8] = b"\x82SNAPPY\0";
+    if !rest.starts_with(MAGIC) {
+        return append(&snappy_block(rest)?[..], bytes);
+    }
     while let Some((length, behind)) = rest.split_first_chunk() {
+        if rest.starts_with(MAGIC) {
+            rest = rest.get(16..)?;
+            continue;
+        }
         let (block, behind) = behind.split_at_checked(u32::from_be_bytes(*length) as usize)?;
-        bytes.extend(snappy_block(block)?);
+        append(&snappy_block(block)?[..], bytes)?;
         rest = behind;
     }
-    Some(Cow::Owned(bytes))
+    Some(())
 }
 
 /// The decoder allocates the length that a block claims. No block can grow more: three bytes copy at most 64.
@@ -82,5 +104,24 @@ mod tests {
         }
         assert_eq!(decompressed(0, plain).as_deref(), Some(&plain[..]));
         assert_eq!(decompressed(5, plain), None);
+    }
+
+    #[test]
+    fn concatenated_streams_are_read_as_far_as_kafka_reads_them() {
+        for ((codec, compressed), streams) in COMPRESSED.into_iter().zip([2, 2, 1, 2]) {
+            let once = bytes(compressed);
+            let expected = decompressed(codec, &once).unwrap().repeat(streams);
+            assert_eq!(decompressed(codec, &once.repeat(2)).unwrap(), expected, "{codec}");
+        }
+    }
+
+    #[test]
+    fn only_frames_may_follow_a_zstd_frame() {
+        let frame = bytes(COMPRESSED[3].1);
+        let skippable = bytes("502a4d1802000000abcd");
+        let padded = [&skippable[..], &frame, &skippable].concat();
+        assert_eq!(decompressed(4, &padded).unwrap(), decompressed(4, &frame).unwrap());
+        assert_eq!(decompressed(4, &padded[..padded.len() - 1]), None);
+        assert_eq!(decompressed(4, &[&frame[..], b"other"].concat()), None);
     }
 }
