@@ -31,7 +31,7 @@ pub(super) fn count(replicas: &[Replica<'_>], committed: i64, outcome: &Outcome)
     account.lost += replaced;
     account.seen = number(outcome.agreed_records).min(held - replaced);
     let is_damaged = replicas.iter().any(|it| it.report.found.contains_key(&Kind::Checksum));
-    let why = if is_damaged || has(&|it| it.kind.is_violation()) {
+    let why = if is_damaged || has(&|it| it.kind.is_violation() || it.kind == Kind::Compacted) {
         "replicas differ or are damaged"
     } else {
         "only one replica here has them"

@@ -3,11 +3,11 @@
 use crate::align::{Committed, Outcome, align};
 use crate::finding::{Finding, Kind};
 use crate::folder::{Folder, METADATA_LOG, PartitionName};
-use crate::metadata::{Registry, UNKNOWN_POLICY};
+use crate::metadata::Registry;
 use crate::replica::Replica;
 use crate::report::PartitionReport;
 use crate::topics::{one_topic, topics};
-use crate::{account, aside, compacted, holes, loss};
+use crate::{account, aside, compacted, holes, loss, starts};
 use highwater_base::account::Account;
 use highwater_base::sort;
 
@@ -89,8 +89,12 @@ fn compare(
     }
     let mut outcome = align(replicas, committed);
     replicas.iter_mut().for_each(Replica::finish);
-    let policy = registry.map_or(UNKNOWN_POLICY, |registry| registry.policy(&partition.topic));
-    if outcome.is_like_compaction && !is_metadata && policy.is_compacted != Some(false) {
+    let mut policy = registry.map(|it| it.policy(&partition.topic)).unwrap_or_default();
+    if replicas.iter().any(|replica| replica.report.cleaned.is_some()) {
+        policy.is_compacted.get_or_insert(true);
+    }
+    let needs_records = outcome.is_like_compaction || starts::is_any_late(replicas, policy);
+    if needs_records && !is_metadata && policy.is_compacted != Some(false) {
         outcome = compacted::compare(replicas, policy, committed).unwrap_or_else(|error| {
             let words = format!("{partition} cannot be read again: {error}");
             Outcome { findings: vec![Finding::new(Kind::Unreadable, words)], ..outcome }
@@ -100,5 +104,6 @@ fn compare(
     if !outcome.findings.iter().any(is_told) {
         outcome.findings.extend(holes::check(replicas, policy.is_compacted));
     }
+    outcome.findings.extend(starts::check(replicas, policy));
     outcome
 }

@@ -93,10 +93,16 @@ pub(super) fn align<S: Side>(sides: &mut [S], committed: Committed) -> Outcome {
     let mut open: Vec<_> = (0..sides.len()).collect();
     let mut counted = None;
     loop {
-        // Logs that have ended are not compared further. Whether they ended too soon is checked elsewhere.
-        open.retain(|side| sides[*side].head().is_some());
         let offset = open.iter().filter_map(|side| sides[*side].head()).map(|it| it.offset).min();
-        let (Some(offset), 2..) = (offset, open.len()) else { return outcome };
+        let Some(offset) = offset else { return outcome };
+        // Logs that have ended are not compared further. Whether they ended too soon is checked elsewhere. A log with
+        // an empty last segment can end long after its last entry.
+        open.retain(|side| {
+            sides[*side].head().is_some() || offset < sides[*side].report().end.min(committed.below)
+        });
+        if open.len() < 2 {
+            return outcome;
+        }
         let mut versions = versions(sides, &open, offset);
         let latest = (0..versions.len())
             .max_by_key(|at| (versions[*at].rank(), versions[*at].entry.is_some(), !at));
@@ -165,8 +171,7 @@ fn versions<S: Side>(sides: &[S], open: &[usize], offset: i64) -> Vec<Version> {
     let there: Vec<_> = versions.iter().filter_map(|version| version.entry.clone()).collect();
     for side in without {
         let report = sides[side].report();
-        let may_lack = |it: &Entry| offset < report.log_start || sides[side].may_lack(it);
-        if there.iter().all(may_lack) {
+        if there.iter().all(|entry| sides[side].may_lack(entry)) {
             continue;
         }
         let epoch = report.epoch_at(offset).or(there[0].batch.leader_epoch);

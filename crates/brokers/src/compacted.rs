@@ -4,12 +4,13 @@
 use crate::align::{Committed, Entry, Keyed, Outcome, Side, align};
 use crate::batch::Batch;
 use crate::finding::{Finding, Kind};
-use crate::keys::{Keys, name_key};
+use crate::keys::{Keys, Undecoded, name_key};
 use crate::log::{Log, Read};
 use crate::metadata::Policy;
 use crate::record::{Record, records};
 use crate::replica::Replica;
 use crate::report::ReplicaReport;
+use crate::starts;
 use highwater_base::text::counted;
 use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, VecDeque};
@@ -22,12 +23,14 @@ struct Cleaning {
     through: i64,
     /// The end of the committed records.
     committed: i64,
+    /// For each log, the offset below which records were deleted on purpose.
+    deleted_below: Vec<i64>,
     keys: Vec<Keys>,
     latest_ms: i64,
     /// Number of missing records that compaction explains.
     missing: Cell<u64>,
-    /// For each log with such, the number of records with the fate `Unclear`, and the first.
-    unclear: RefCell<BTreeMap<usize, (u64, Entry)>>,
+    /// For each log with such, the number of records with the fate `Unclear` for each reason, and the first.
+    unclear: RefCell<BTreeMap<(usize, Doubt), (u64, Entry)>>,
     /// For each log with such, the first offset and the producer of its first transaction that never got its marker.
     unended: RefCell<BTreeMap<usize, (i64, i64)>>,
 }
@@ -36,9 +39,20 @@ struct Cleaning {
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Fate {
     Cleaned,
-    /// The key was deleted while the other broker was down, and its tombstone is gone; or the record was lost.
-    Unclear,
+    /// The record was lost, unless this explanation holds, which the folders do not show.
+    Unclear(Doubt),
     Lost,
+}
+
+/// A possible explanation for a missing last value.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Doubt {
+    /// The key was deleted while the other broker was down, and its tombstone is gone.
+    Tombstone,
+    /// The topic has retention, which deleted the segment.
+    Retention,
+    /// A later value is in a batch that cannot be decoded.
+    Undecoded,
 }
 
 /// Compares these replicas, whose logs were read to their ends.
@@ -51,14 +65,12 @@ pub(super) fn compare(
     committed: Committed,
 ) -> io::Result<Outcome> {
     let through = replicas.iter().filter_map(|replica| replica.report.cleaned).max();
-    let keys: Result<Vec<_>, _> =
-        replicas.iter().map(|replica| Keys::read(&replica.path, replica.report.end)).collect();
-    let keys = keys?;
-    let is_compacted = policy.is_compacted.or(through.map(|_| true));
+    let keys = replicas.iter().map(Keys::read).collect::<Result<Vec<_>, _>>()?;
     let cleaning = Cleaning {
-        policy: Policy { is_compacted, ..policy },
+        policy,
         through: through.unwrap_or_default(),
         committed: committed.below,
+        deleted_below: starts::deleted_below(replicas, policy),
         latest_ms: keys.iter().map(|keys| keys.latest_ms).max().unwrap_or_default(),
         keys,
         missing: Cell::default(),
@@ -70,18 +82,19 @@ pub(super) fn compare(
     let mut sides = sides.collect::<Result<Vec<_>, _>>()?;
     let mut outcome = align(&mut sides, committed);
     let missing = cleaning.missing.get();
-    if missing > 0 && is_compacted.is_none() {
+    if missing > 0 && policy.is_compacted.is_none() {
         let words = format!(
             "replicas lack {missing} records that others have, and have later values of their keys: correct if the \
              topic is compacted, a loss if it is not; its settings are not in these folders"
         );
         outcome.findings.push(Finding::new(Kind::Compacted, words));
     }
-    for (side, (number, first)) in cleaning.unclear.take() {
-        let finding = unclear(&replicas[side].report.broker, number, first, policy);
+    for ((side, doubt), (number, first)) in cleaning.unclear.take() {
+        let finding = unclear(&replicas[side].report.broker, doubt, number, first, policy);
         outcome.findings.push(finding);
     }
     outcome.findings.iter_mut().for_each(name_key);
+    outcome.findings.extend(cleaning.not_compared());
     for (side, (offset, producer)) in cleaning.unended.take() {
         let words = format!(
             "{} lacks the marker of the transaction that producer {producer} began at offset {offset}, although it \
@@ -95,8 +108,33 @@ pub(super) fn compare(
 }
 
 /// Reports that a broker lacks this number of records with the fate `Unclear`.
-fn unclear(broker: &str, number: u64, first: Entry, policy: Policy) -> Finding {
+fn unclear(broker: &str, doubt: Doubt, number: u64, first: Entry, policy: Policy) -> Finding {
     let Entry { offset, batch, place, .. } = first;
+    let (kind, condition) = match doubt {
+        Doubt::Tombstone => (Kind::DeletedOrLost, missed_deletion(&batch, policy)),
+        Doubt::Retention => (
+            Kind::DeletedOrLost,
+            "cleanup.policy ever included delete, retention removed them".into(),
+        ),
+        Doubt::Undecoded => (
+            Kind::Compacted,
+            "a later batch that cannot be decoded has these keys, it replaced them".into(),
+        ),
+    };
+    let words = format!(
+        "{broker} lacks the last values of {} that another broker has, the first at offset {offset}. If {condition}; \
+         else their values were lost",
+        counted(number, "key")
+    );
+    Finding::new(kind, words).at(offset, [place])
+}
+
+/// The condition under which the broker that has this batch missed its deletion, and the consequence.
+fn missed_deletion(batch: &Batch, policy: Policy) -> String {
+    let retention = policy.delete_retention_ms.map_or_else(
+        || "not in these folders: see the brokers' log.cleaner.delete.retention.ms".to_owned(),
+        |ms| format!("{} s", ms / 1000),
+    );
     let or_aborted = if batch.is_transactional() {
         format!(
             ", or the transaction of producer {} was aborted, yet that broker serves it",
@@ -105,14 +143,10 @@ fn unclear(broker: &str, number: u64, first: Entry, policy: Policy) -> Finding {
     } else {
         String::new()
     };
-    let words = format!(
-        "{broker} lacks the last values of {} that another broker has, the first at offset {offset}. If that broker \
-         was ever down for longer than delete.retention.ms ({} s), the keys were deleted meanwhile{or_aborted}; else \
-         their values were lost",
-        counted(number, "key"),
-        policy.delete_retention_ms / 1000
-    );
-    Finding::new(Kind::DeletedOrLost, words).at(offset, [place])
+    format!(
+        "that broker was ever down for longer than delete.retention.ms ({retention}), the keys were deleted \
+         meanwhile{or_aborted}"
+    )
 }
 
 impl Cleaning {
@@ -155,17 +189,38 @@ impl Cleaning {
         if keys.has_from(key, offset + 1) || was_deleted {
             return Fate::Cleaned;
         }
-        if !is_compacted {
-            return Fate::Lost;
-        }
-        // Tombstones are themselves removed after some time. After that, the old value remains only in logs that end
-        // before the tombstone.
-        let is_gone = record.is_tombstone && !keys.has_from(key, 0);
-        if is_gone || self.keys.iter().all(|it| it.end < keys.end || !it.has_from(key, offset)) {
+        // Tombstones are themselves removed after some time.
+        if is_compacted && record.is_tombstone && !keys.has_from(key, 0) {
             return Fate::Cleaned;
         }
+        let fate =
+            if is_compacted { self.fate_of_last_value(keys, entry, key) } else { Fate::Lost };
+        let is_hidden = self.keys.iter().any(|it| it.undecoded_from(offset).is_some());
+        if fate == Fate::Lost && is_hidden { Fate::Unclear(Doubt::Undecoded) } else { fate }
+    }
+
+    /// Why the log with these `keys` lacks a record, although no log has a later tombstone of its key.
+    fn fate_of_last_value(&self, keys: &Keys, entry: &Entry, key: u64) -> Fate {
+        let holders = self.keys.iter().filter(|it| it.has_from(key, entry.offset));
+        let Some(holders_end) = holders.map(|it| it.end).max() else { return Fate::Cleaned };
         let age_ms = self.latest_ms.saturating_sub(entry.batch.max_timestamp_ms);
-        if age_ms > self.policy.delete_retention_ms { Fate::Unclear } else { Fate::Lost }
+        let is_expired = self.policy.delete_retention_ms.map(|it| age_ms > it);
+        // A tombstone that the cleaner has removed leaves a gap. Logs that end before it keep the old value.
+        if holders_end < keys.dense_from {
+            return if is_expired == Some(true) {
+                Fate::Cleaned
+            } else {
+                Fate::Unclear(Doubt::Tombstone)
+            };
+        }
+        let has_gap = keys.dense_from > entry.offset.saturating_add(1)
+            || entry.record.is_some_and(|it| it.is_tombstone);
+        // An unknown retention may be as short as 0.
+        if has_gap && is_expired.unwrap_or(age_ms > 0) {
+            Fate::Unclear(Doubt::Tombstone)
+        } else {
+            Fate::Lost
+        }
     }
 
     /// Whether `next` is the committed batch of `entry` at a wrong offset, which no checksum covers. A batch that was
@@ -176,11 +231,29 @@ impl Cleaning {
             && next.batch.base_offset >= self.committed.max(self.through)
     }
 
-    /// Whether to skip this batch if its records are unreadable. Whole batches cannot be compared where a log may have
-    /// been cleaned, because cleaning rewrites them.
-    fn is_unreadable(&self, batch: &Batch) -> bool {
+    /// Whether a batch that cannot be decoded cannot be compared as a whole either: the cleaner may have rewritten it,
+    /// and a log that reaches it has something else there.
+    fn is_incomparable(&self, batch: &Batch) -> bool {
         let is_old = batch.leader_epoch.is_none() && self.policy.is_compacted == Some(true);
-        batch.base_offset < self.through || is_old
+        let differs = |(keys, start): (&Keys, &i64)| {
+            let there = keys.undecoded_from(batch.base_offset).map(|it| &it.batch);
+            *start <= batch.last_offset && batch.base_offset < keys.end && there != Some(batch)
+        };
+        (batch.base_offset < self.through || is_old)
+            && self.keys.iter().zip(&self.deleted_below).any(differs)
+    }
+
+    /// Reports the first batch that could not be compared.
+    fn not_compared(&self) -> Option<Finding> {
+        let all = self.keys.iter().flat_map(|keys| &keys.undecoded);
+        let all = all.filter(|it| self.is_incomparable(&it.batch));
+        let Undecoded { batch, place, why } = all.min_by_key(|it| it.batch.base_offset)?;
+        let words = format!(
+            "replicas differ at offset {}, where a batch cannot be decoded, because {why}. Compaction may explain \
+             such differences: compare the records with kafka-dump-log.sh --print-data-log",
+            batch.base_offset
+        );
+        Some(Finding::new(Kind::Compacted, words).at(batch.base_offset, [place.clone()]))
     }
 }
 
@@ -224,9 +297,10 @@ impl<'r> Records<'r> {
                 place: place.clone(),
             };
             match records(&batch, &bytes) {
-                Some(records) => self.heads.extend(records.into_iter().map(entry)),
-                None if self.cleaning.is_unreadable(&batch) => {}
-                None => self.heads.push_back(Entry::of_batch(batch, place)),
+                Ok(records) => self.heads.extend(records.into_iter().map(entry)),
+                // `not_compared` reports it.
+                Err(_) if self.cleaning.is_incomparable(&batch) => {}
+                Err(_) => self.heads.push_back(Entry::of_batch(batch, place)),
             }
         }
     }
@@ -251,22 +325,29 @@ impl Side for Records<'_> {
     }
 
     fn may_lack(&self, entry: &Entry) -> bool {
-        if self.cleaning.keys[self.side].is_unknown(entry.offset) {
+        let is_deleted = entry.offset < self.cleaning.deleted_below[self.side];
+        if is_deleted || self.cleaning.keys[self.side].is_unknown(entry.offset) {
             return true;
         }
-        let Some(record) = entry.record else { return false };
         if self.head().is_some_and(|next| self.cleaning.is_moved(entry, next)) {
             return false;
         }
-        match self.cleaning.fate(self.side, entry, record) {
+        let mut fate =
+            entry.record.map_or(Fate::Lost, |it| self.cleaning.fate(self.side, entry, it));
+        let may_have_retention = self.cleaning.policy.has_retention.is_none();
+        if fate != Fate::Cleaned && may_have_retention && entry.offset < self.report.log_start {
+            fate = Fate::Unclear(Doubt::Retention);
+        }
+        match fate {
             Fate::Cleaned => self.cleaning.missing.set(self.cleaning.missing.get() + 1),
-            Fate::Unclear => {
+            Fate::Unclear(doubt) => {
                 let mut unclear = self.cleaning.unclear.borrow_mut();
-                unclear.entry(self.side).or_insert_with(|| (0, entry.clone())).0 += 1;
+                unclear.entry((self.side, doubt)).or_insert_with(|| (0, entry.clone())).0 += 1;
             }
             Fate::Lost => return false,
         }
-        if entry.batch.is_transactional() {
+        // A missing segment does not show that a transaction has ended.
+        if entry.batch.is_transactional() && entry.offset >= self.report.log_start {
             self.cleaning.check_markers(self.side, entry);
         }
         true

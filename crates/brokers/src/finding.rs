@@ -100,12 +100,12 @@ kinds! {
     /// A log ends in a damaged batch, or a checkpoint is zeroed, as after an unclean shutdown; its broker repairs this
     /// on startup.
     DamagedEnd = "damaged-end", false;
-    /// A replica lacks records whose keys have later values. That is normal in a compacted topic, but the topic's
-    /// policy is unknown.
+    /// Replicas differ in a way that compaction may explain, but the topic's policy is unknown, or a batch cannot be
+    /// decoded.
     Compacted = "missing-as-if-compacted", false;
     /// Committed records or whole partitions are missing from these folders; others may have them.
     NotHere = "committed-records-not-here", false;
-    /// A compacted log lacks the last value of a key: it was deleted while another broker was down, or it was lost.
+    /// A compacted log lacks the last value of a key: it was deleted, by a tombstone or by retention, or it was lost.
     DeletedOrLost = "deleted-or-lost", false;
     /// A partition's folder has no log. On a broker it always has one, so the copy is incomplete.
     NoSegment = "missing-log", false;

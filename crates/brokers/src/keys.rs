@@ -1,8 +1,10 @@
 //! The last position of each key in a log, which decides what compaction keeps.
 
-use crate::finding::Finding;
+use crate::batch::Batch;
+use crate::finding::{FileOffset, Finding};
 use crate::log::{Log, Read};
 use crate::record::{Record, key_at, records};
+use crate::replica::Replica;
 use std::collections::HashMap;
 use std::io;
 use std::path::Path;
@@ -10,8 +12,10 @@ use std::path::Path;
 /// The keys of a log, as hashes.
 #[derive(Default)]
 pub(super) struct Keys {
-    /// The offset after the last record.
+    /// The end offset of the log.
     pub(super) end: i64,
+    /// From this offset on, the log has a record at every offset, so the cleaner has removed none.
+    pub(super) dense_from: i64,
     /// The latest timestamp.
     pub(super) latest_ms: i64,
     latest: HashMap<u64, i64>,
@@ -20,8 +24,17 @@ pub(super) struct Keys {
     transactions: HashMap<i64, Vec<Transaction>>,
     /// For each producer, the offset of its last marker.
     markers: HashMap<i64, i64>,
-    /// Ranges of offsets with unreadable records, ends exclusive.
-    unknown: Vec<(i64, i64)>,
+    /// Ranges of damaged offsets, ends exclusive.
+    damaged: Vec<(i64, i64)>,
+    /// The intact batches whose records cannot be decoded, in order.
+    pub(super) undecoded: Vec<Undecoded>,
+}
+
+/// An intact batch whose records cannot be decoded.
+pub(super) struct Undecoded {
+    pub(super) batch: Batch,
+    pub(super) place: FileOffset,
+    pub(super) why: &'static str,
 }
 
 /// A transaction, as a `read_committed` consumer of this log sees it: the producer's next marker ends it.
@@ -35,37 +48,47 @@ pub(super) struct Transaction {
 }
 
 impl Keys {
-    /// Reads the log in this folder up to the offset `end`.
+    /// Reads a replica's log again, up to its end.
     ///
     /// # Errors
     /// If a file cannot be read.
-    pub(super) fn read(folder: &Path, end: i64) -> io::Result<Self> {
-        let mut keys = Self::default();
+    pub(super) fn read(replica: &Replica<'_>) -> io::Result<Self> {
+        let mut keys = Self { end: replica.report.end, ..Self::default() };
         // Records of a transaction count only once it is committed.
         let mut open: HashMap<i64, Vec<Record>> = HashMap::new();
-        let mut log = Log::open(folder, "")?;
+        let mut log = Log::open(&replica.path, &replica.report.broker)?;
         let mut bytes = Vec::new();
         let mut is_damaged = false;
+        let (mut after_batch, mut after_record) = (0, 0);
         loop {
             bytes.clear();
-            let batch = match log.read_with(|piece| bytes.extend_from_slice(piece))? {
-                Read::Batch(batch, _) if batch.is_intact && batch.base_offset < end => batch,
-                Read::Batch(batch, _) if batch.is_intact => return Ok(keys),
-                Read::End => return Ok(keys),
+            let (batch, place) = match log.read_with(|piece| bytes.extend_from_slice(piece))? {
+                Read::Batch(batch, _) if batch.is_intact && batch.base_offset >= keys.end => break,
+                Read::Batch(batch, place) if batch.is_intact => (batch, place),
+                Read::End => break,
                 Read::Batch(..) | Read::Damaged(..) => {
                     is_damaged = true;
                     continue;
                 }
             };
             if std::mem::take(&mut is_damaged) {
-                keys.unknown.push((keys.end, batch.base_offset));
+                keys.damaged.push((after_batch, batch.base_offset));
             }
-            keys.end = batch.last_offset.saturating_add(1);
+            after_batch = batch.last_offset.saturating_add(1);
             keys.latest_ms = keys.latest_ms.max(batch.max_timestamp_ms);
-            let Some(records) = records(&batch, &bytes) else {
-                keys.unknown.push((batch.base_offset, keys.end));
-                continue;
+            let records = match records(&batch, &bytes) {
+                Ok(records) => records,
+                Err(why) => {
+                    keys.undecoded.push(Undecoded { batch, place, why });
+                    continue;
+                }
             };
+            for record in &records {
+                if record.offset > after_record {
+                    keys.dense_from = record.offset;
+                }
+                after_record = record.offset.saturating_add(1);
+            }
             // The cleaner leaves the last batch of a producer, without its records.
             let (Some(first), Some(last)) = (records.first(), records.last()) else { continue };
             if batch.is_control() {
@@ -90,6 +113,10 @@ impl Keys {
                 keys.take(&records);
             }
         }
+        if keys.end > after_record {
+            keys.dense_from = keys.end;
+        }
+        Ok(keys)
     }
 
     fn take(&mut self, records: &[Record]) {
@@ -129,9 +156,15 @@ impl Keys {
         self.markers.get(&producer).is_some_and(|last| *last >= offset)
     }
 
-    /// Whether the record at this offset is unreadable.
+    /// The first batch that cannot be decoded, and ends at or after this offset.
+    pub(super) fn undecoded_from(&self, offset: i64) -> Option<&Undecoded> {
+        self.undecoded.get(self.undecoded.partition_point(|it| it.batch.last_offset < offset))
+    }
+
+    /// Whether the record at this offset is damaged, or cannot be decoded.
     pub(super) fn is_unknown(&self, offset: i64) -> bool {
-        self.unknown.iter().any(|(from, to)| (*from..*to).contains(&offset))
+        self.damaged.iter().any(|(from, to)| (*from..*to).contains(&offset))
+            || self.undecoded_from(offset).is_some_and(|it| it.batch.base_offset <= offset)
     }
 }
 

@@ -25,6 +25,7 @@ mod page;
 mod record;
 mod replica;
 mod report;
+mod starts;
 mod text;
 mod topics;
 

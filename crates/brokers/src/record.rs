@@ -16,8 +16,11 @@ pub(super) struct Record {
     pub(super) is_abort: bool,
 }
 
-/// The records after a batch's header. `None` if they cannot be read.
-pub(super) fn records(batch: &Batch, bytes: &[u8]) -> Option<Vec<Record>> {
+/// The records after a batch's header.
+///
+/// # Errors
+/// The reason why they cannot be decoded.
+pub(super) fn records(batch: &Batch, bytes: &[u8]) -> Result<Vec<Record>, &'static str> {
     decode(batch, bytes, |record, _| record)
 }
 
@@ -25,20 +28,23 @@ pub(super) fn records(batch: &Batch, bytes: &[u8]) -> Option<Vec<Record>> {
 pub(super) fn key_at(batch: &Batch, bytes: &[u8], offset: i64) -> Option<Vec<u8>> {
     let keys =
         decode(batch, bytes, |record, key| key.filter(|_| record.offset == offset).map(Vec::from));
-    keys?.into_iter().flatten().next()
+    keys.ok()?.into_iter().flatten().next()
 }
 
 fn decode<T>(
     batch: &Batch,
     bytes: &[u8],
     take: impl Fn(Record, Option<&[u8]>) -> T,
-) -> Option<Vec<T>> {
-    batch.leader_epoch?;
-    let bytes = batch.decompressed(bytes)?;
+) -> Result<Vec<T>, &'static str> {
+    batch.leader_epoch.ok_or("it has the message format 0 or 1")?;
+    let bytes = batch.decompressed(bytes).ok_or("it cannot be decompressed")?;
     let mut bytes = Bytes(&bytes);
     let records = (0..batch.records)
         .map(|_| record(batch, &mut bytes).map(|(record, key)| take(record, key)));
-    records.collect::<Option<Vec<_>>>().filter(|_| bytes.0.is_empty())
+    records
+        .collect::<Option<Vec<_>>>()
+        .filter(|_| bytes.0.is_empty())
+        .ok_or("its records are malformed")
 }
 
 /// The next record, and its key.

@@ -18,6 +18,8 @@ pub(super) struct Replica<'f> {
     /// Whether there is a log, even an empty one.
     pub(super) has_log: bool,
     pub(super) report: ReplicaReport,
+    /// The start offset in the broker's checkpoint; 0 if there is none.
+    pub(super) saved_start: i64,
     /// The last epoch in which the broker is known to have led, or to have followed a leader.
     pub(super) latest_epoch: Option<i32>,
     /// The first missing committed offsets: between two segments if there are such, else within one.
@@ -99,13 +101,15 @@ impl<'f> Replica<'f> {
         }
         let has_log = start.is_some();
         let start = start.unwrap_or_default();
-        report.log_start = folder.log_starts.get(&name).copied().unwrap_or_default().max(start);
+        let saved_start = folder.log_starts.get(&name).copied().unwrap_or_default();
+        report.log_start = saved_start.max(start);
         report.end = start;
         Self {
             path,
             node: folder.node,
             has_log,
             report,
+            saved_start,
             latest_epoch,
             hole: None,
             committed_records: 0,
@@ -328,7 +332,8 @@ impl Side for Replica<'_> {
     }
 
     fn may_lack(&self, entry: &Entry) -> bool {
-        self.damaged.iter().any(|(from, to)| *from <= entry.last && entry.offset < *to)
+        entry.offset < self.report.log_start
+            || self.damaged.iter().any(|(from, to)| *from <= entry.last && entry.offset < *to)
     }
 }
 

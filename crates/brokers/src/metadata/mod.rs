@@ -13,6 +13,6 @@ pub(super) use bytes::Bytes;
 pub(super) use copies::{read, snapshots};
 pub(super) use life::in_words;
 pub use life::{Life, Moment};
-pub(super) use policy::{Policy, UNKNOWN_POLICY};
+pub(super) use policy::Policy;
 pub(super) use registry::Registry;
 pub use types::{RECORD_TYPES, RecordType};

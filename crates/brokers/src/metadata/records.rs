@@ -3,6 +3,7 @@
 
 use super::bytes::{Bytes, Uuid};
 use super::partition::{Change, Partition, leader};
+use super::policy::{Scope, Setting};
 use super::types::record_type;
 
 /// The content of a record.
@@ -15,15 +16,11 @@ pub(super) enum Record {
     TopicRemoved {
         topic: Uuid,
     },
-    /// Whether the topic's policy includes compaction; `None` if the brokers' default applies again.
-    CleanupPolicy {
-        topic: String,
-        is_compacted: Option<bool>,
-    },
-    /// The time for which tombstones are kept.
-    DeleteRetention {
-        topic: String,
-        retention_ms: i64,
+    /// A setting is changed, or reset if there is no value.
+    Config {
+        scope: Scope,
+        setting: Setting,
+        value: Option<String>,
     },
     BrokerRegistered {
         broker: i32,
@@ -106,19 +103,22 @@ impl Record {
 
 fn read_config(mut bytes: Bytes<'_>) -> Option<Record> {
     const TOPIC: i8 = 2;
-    let (of, topic, name) = (bytes.i8()?, bytes.text()?, bytes.text()?);
-    // A setting without a value is reset.
-    let value = bytes.text()?;
-    match (of, name.as_str(), value.parse()) {
-        (TOPIC, "cleanup.policy", _) => {
-            let is_compacted = (!value.is_empty()).then(|| value.contains("compact"));
-            Some(Record::CleanupPolicy { topic, is_compacted })
+    const BROKER: i8 = 4;
+    let (of, owner, name) = (bytes.i8()?, bytes.text()?, bytes.text()?);
+    let value = Some(bytes.text()?).filter(|value| !value.is_empty());
+    let setting = match (of, name.as_str()) {
+        (TOPIC, "cleanup.policy") | (BROKER, "log.cleanup.policy") => Setting::CleanupPolicy,
+        (TOPIC, "delete.retention.ms") | (BROKER, "log.cleaner.delete.retention.ms") => {
+            Setting::DeleteRetention
         }
-        (TOPIC, "delete.retention.ms", Ok(retention_ms)) => {
-            Some(Record::DeleteRetention { topic, retention_ms })
-        }
-        _ => Some(Record::PassedOver),
-    }
+        _ => return Some(Record::PassedOver),
+    };
+    let scope = match of {
+        TOPIC => Scope::Topic(owner),
+        _ if owner.is_empty() => Scope::Cluster,
+        _ => Scope::Broker(owner.parse().ok()?),
+    };
+    Some(Record::Config { scope, setting, value })
 }
 
 fn read_partition(mut bytes: Bytes<'_>, version: u64) -> Option<Record> {

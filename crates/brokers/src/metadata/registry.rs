@@ -3,7 +3,7 @@
 use super::bytes::Uuid;
 use super::life::{Life, Moment, in_words};
 use super::partition::Partition;
-use super::policy::{Policy, UNKNOWN_POLICY};
+use super::policy::{Policy, Settings};
 use super::records::{Record, values};
 use crate::finding::{Finding, Kind};
 use crate::folder::{METADATA_LOG, PartitionName};
@@ -35,10 +35,7 @@ pub(crate) struct Registry {
     /// The last leader epoch of each partition, including deleted ones.
     epochs: HashMap<(Uuid, i32), i32>,
     brokers: HashMap<i32, (Uuid, i64)>,
-    /// For each topic, whether its policy ever included compaction.
-    compacted: HashMap<String, bool>,
-    /// For each topic, the shortest tombstone retention that it ever had.
-    delete_retentions_ms: HashMap<String, i64>,
+    settings: Settings,
     /// The records of an open transaction, which take effect when it ends.
     transaction: Option<Vec<(At, Record)>>,
     notes: BTreeMap<String, u64>,
@@ -52,7 +49,10 @@ type At = (i64, i64);
 impl Registry {
     /// Applies a snapshot that replaces all records below `end`.
     pub(super) fn follow_snapshot(&mut self, log: &mut Log, end: i64) -> io::Result<()> {
-        self.read(log, 0, |_| end - 1)
+        self.read(log, 0, |_| end - 1)?;
+        // A snapshot lists topics before their settings, but both hold at the same time.
+        self.settings.restart();
+        Ok(())
     }
 
     /// Applies the records of a log from this offset on. An unfinished transaction is ignored.
@@ -152,21 +152,12 @@ impl Registry {
             Record::TopicRemoved { topic } => {
                 if let Some(name) = self.topics.remove(&topic) {
                     self.ids.remove(&name);
-                    self.compacted.remove(&name);
-                    self.delete_retentions_ms.remove(&name);
+                    self.settings.remove(&name);
                 }
                 self.removed.insert(topic);
                 self.partitions.retain(|(of, _), _| *of != topic);
             }
-            Record::CleanupPolicy { topic, is_compacted } => {
-                let ever = self.compacted.entry(topic).or_default();
-                // Once compacted, a log lacks records forever. The brokers' default may include compaction, too.
-                *ever |= is_compacted.unwrap_or(true);
-            }
-            Record::DeleteRetention { topic, retention_ms } => {
-                let shortest = self.delete_retentions_ms.entry(topic).or_insert(retention_ms);
-                *shortest = retention_ms.min(*shortest);
-            }
+            Record::Config { scope, setting, value } => self.settings.set(scope, setting, value),
             Record::BrokerRegistered { broker, incarnation, broker_epoch } => {
                 self.register(at, broker, (incarnation, broker_epoch));
             }
@@ -263,6 +254,9 @@ impl Registry {
         is: Partition,
     ) {
         let name = self.name(key);
+        if let Some(topic) = self.topics.get(&key.0) {
+            self.settings.assign(topic, &is.replicas);
+        }
         if let Some(leader) = is.leader {
             self.test(Kind::LeaderInIsr);
             if !is.isr.contains(&leader) {
@@ -371,12 +365,8 @@ impl Registry {
 
     /// The cleanup policy of a topic, as far as known.
     pub(crate) fn policy(&self, topic: &str) -> Policy {
-        let is_compacted = self.compacted.get(topic).copied();
-        let retention_ms = self.delete_retentions_ms.get(topic).copied();
-        Policy {
-            // A topic without its own settings has those of the brokers, which these folders do not contain.
-            is_compacted: is_compacted.filter(|is_compacted| *is_compacted || self.is_complete),
-            delete_retention_ms: retention_ms.unwrap_or(UNKNOWN_POLICY.delete_retention_ms),
-        }
+        let mut policy = self.settings.policy(topic, self.is_complete);
+        policy.delete_retention_ms.take_if(|_| self.has_gap);
+        policy
     }
 }

@@ -6,7 +6,7 @@ use crate::records::{Header, batch, keyed, record};
 use highwater_brokers::Kind;
 
 /// Two replicas of `orders-0` with these logs, all committed.
-fn two(first: &[Vec<u8>], second: &[Vec<u8>]) -> Cluster {
+pub fn two(first: &[Vec<u8>], second: &[Vec<u8>]) -> Cluster {
     let cluster = Cluster::without_topics(2);
     cluster.write_log(1, "orders-0", first);
     cluster.write_log(2, "orders-0", second);
@@ -19,9 +19,14 @@ fn two(first: &[Vec<u8>], second: &[Vec<u8>]) -> Cluster {
 }
 
 /// Adds the topic's cleanup policy to the controller's log.
-fn set_policy(cluster: &Cluster, policy: &str) {
+pub fn set_policy(cluster: &Cluster, policy: &str) {
+    configure(cluster, &[metadata::cleanup_policy(policy)], &[]);
+}
+
+/// Writes a controller's log with these settings before and after the creation of the partition.
+pub fn configure(cluster: &Cluster, before: &[Vec<u8>], after: &[Vec<u8>]) {
     let partition = Partition { replicas: vec![1, 2], ..Partition::new(1, &[1, 2]) };
-    let values = [metadata::topic(TOPIC), metadata::cleanup_policy(policy), partition.value()];
+    let values = [&[metadata::topic(TOPIC)], before, &[partition.value()], after].concat();
     cluster.write_log(1, CONTROLLER_LOG, &metadata::log(&values));
 }
 
@@ -82,7 +87,8 @@ fn a_value_on_one_replica_was_deleted_or_lost() {
         for broker in 1..=2 {
             cluster.write_log_from(8, broker, "orders-0", std::slice::from_ref(&last));
         }
-        set_policy(&cluster, "compact");
+        let retention = metadata::topic_config("delete.retention.ms", Some(&DAY_MS.to_string()));
+        configure(&cluster, &[metadata::cleanup_policy("compact"), retention], &[]);
         assert_eq!(cluster.result(), expected);
         let text = cluster.report().to_text(false);
         assert!(text.contains(r#"; the key at offset 0 is "k""#), "{text}");
@@ -129,7 +135,7 @@ fn aborted_records_may_be_missing_and_replace_none() {
     assert_eq!(cluster.result(), ("violated", vec![Kind::CommittedBatches]));
 }
 
-/// If records cannot be decompressed, only the part after the broker's cleaner checkpoint is compared.
+/// If records cannot be decoded, only the part after the broker's cleaner checkpoint is compared.
 #[test]
 fn unreadable_records_are_compared_after_the_cleaned_part() {
     let cluster = Cluster::new(2);
@@ -137,7 +143,7 @@ fn unreadable_records_are_compared_after_the_cleaned_part() {
     cluster.write_log(1, "orders-0", &compacted);
     assert_eq!(cluster.found(), [Kind::CommittedBatches]);
     cluster.write(1, "cleaner-offset-checkpoint", "0\n1\norders 0 3\n");
-    assert_eq!(cluster.found(), []);
+    assert_eq!(cluster.result(), ("undecided", vec![Kind::Compacted]));
     assert_eq!(cluster.report().partitions.values().next().unwrap().agreed, 2);
 }
 

@@ -42,7 +42,17 @@ pub fn topic_removed(id: [u8; 16]) -> Vec<u8> {
 
 /// Sets the cleanup policy of `orders`.
 pub fn cleanup_policy(policy: &str) -> Vec<u8> {
-    value(4, 0, &[&[2], &text("orders"), &text("cleanup.policy"), &text(policy), &[0]])
+    topic_config("cleanup.policy", Some(policy))
+}
+
+/// Sets or resets a setting of `orders`.
+pub fn topic_config(name: &str, setting: Option<&str>) -> Vec<u8> {
+    value(4, 0, &[&[2], &text("orders"), &text(name), &setting.map_or(vec![0], text), &[0]])
+}
+
+/// Sets a setting of a broker, or of the cluster if `broker` is empty.
+pub fn broker_config(broker: &str, name: &str, setting: &str) -> Vec<u8> {
+    value(4, 0, &[&[4], &text(broker), &text(name), &text(setting), &[0]])
 }
 
 pub fn begin_transaction() -> Vec<u8> {
