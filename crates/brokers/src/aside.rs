@@ -6,10 +6,13 @@ use crate::folder::{Aside, Folder, PartitionName, topic_id};
 use crate::log::last_batch;
 use crate::metadata::Registry;
 
-/// Names the folder, if it has records at or after this offset.
+/// Names the folder, if it has records at or after this offset, or may have.
 fn rescue(aside: &Aside, from: i64) -> Option<String> {
-    let last = last_batch(&aside.path).ok()??.last_offset;
     let path = aside.path.display();
+    let last = match last_batch(&aside.path) {
+        Ok(last) => last?.last_offset,
+        Err(error) => return Some(format!("{path} cannot be read ({error}): copy it again")),
+    };
     (last >= from)
         .then(|| format!("{path} has offsets up to {last}: save it before its broker starts"))
 }

@@ -29,7 +29,7 @@ struct Cleaning {
     latest_ms: i64,
     /// Number of missing records that compaction explains.
     missing: Cell<u64>,
-    /// For each log with such, the number of records with the fate `Unclear` for each reason, and the first.
+    /// For each log and doubt, the number of records with the fate `Unclear`, and the first.
     unclear: RefCell<BTreeMap<(usize, Doubt), (u64, Entry)>>,
     /// For each log with such, the first offset and the producer of its first transaction that never got its marker.
     unended: RefCell<BTreeMap<usize, (i64, i64)>>,

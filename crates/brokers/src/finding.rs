@@ -50,7 +50,10 @@ macro_rules! kinds {
 
             /// Whether these folders are insufficient to decide if it is a violation.
             pub const fn is_open(self) -> bool {
-                matches!(self, Self::NotHere | Self::DeletedOrLost | Self::Compacted | Self::NotRead)
+                matches!(
+                    self,
+                    Self::NotHere | Self::DeletedOrLost | Self::Compacted | Self::MetadataBehind | Self::NotRead
+                )
             }
 
             /// Whether a requirement is violated. Other findings are only worth knowing.
@@ -111,9 +114,9 @@ kinds! {
     NoSegment = "missing-log", false;
     /// The only replica of a partition was elected after a crash; no other could have more records.
     SoleReplica = "only-replica-elected", false;
-    /// The copied controller's log ends before the replicas' last epochs.
+    /// The copied controller's log ends before the replicas' last epochs, or lacks their partition.
     MetadataBehind = "metadata-behind", false;
-    /// Part of the controller's log could not be read, or is of an unknown type or version.
+    /// The controller's log, or part of it, is missing, could not be read, or is of an unknown type or version.
     NotRead = "metadata-not-read", false;
 }
 

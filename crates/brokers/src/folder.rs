@@ -2,9 +2,10 @@
 
 use crate::checkpoint;
 use crate::finding::Finding;
-use highwater_base::sort;
+use highwater_base::{input, sort};
 use std::collections::HashMap;
 use std::fmt;
+use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
 /// The folder of the controller's log.
@@ -68,6 +69,8 @@ pub struct Folder {
     pub node: Option<i32>,
     /// The id of the disk, which brokers write since Kafka 3.7.
     directory: Option<String>,
+    /// Whether it was formatted for a cluster that has a metadata log.
+    pub(super) is_kraft: bool,
     pub(super) high_watermarks: HashMap<String, i64>,
     pub(super) log_starts: HashMap<String, i64>,
     /// For each log, the end of its cleaned part, which may lack records.
@@ -113,7 +116,12 @@ impl Folder {
         let mut partitions: Vec<_> =
             names.iter().filter_map(|name| PartitionName::of_folder(name)).collect();
         sort::ascending(&mut partitions);
-        let meta = std::fs::read_to_string(path.join("meta.properties")).ok();
+        let file = path.join("meta.properties");
+        let meta = match input::read(&file) {
+            Ok(meta) => Some(meta),
+            Err(error) if error.kind() == ErrorKind::NotFound => None,
+            Err(error) => return Err(bad(file, error.to_string())),
+        };
         if meta.is_none() && partitions.is_empty() {
             let reason = "not a broker's data folder: expected a file meta.properties, or a partition's folder such \
                           as orders-0";
@@ -127,6 +135,9 @@ impl Folder {
                 .find(|(key, _)| key.trim() == name)
                 .map(|(_, value)| value.trim().to_owned())
         };
+        // `kafka-storage.sh format` writes the id since Kafka 3.7, and the file since 3.3.
+        let directory = property("directory.id");
+        let is_formatted = directory.is_some() || path.join("bootstrap.checkpoint").exists();
         let mut findings = Vec::new();
         let mut offsets = |name: &str| {
             let file = path.join(name);
@@ -136,7 +147,8 @@ impl Folder {
             path: path.to_owned(),
             cluster: property("cluster.id"),
             node: property("node.id").or(property("broker.id")).and_then(|node| node.parse().ok()),
-            directory: property("directory.id"),
+            directory,
+            is_kraft: is_formatted && property("version").is_some_and(|version| version == "1"),
             high_watermarks: offsets("replication-offset-checkpoint")?,
             log_starts: offsets("log-start-offset-checkpoint")?,
             cleaned: offsets("cleaner-offset-checkpoint")?,

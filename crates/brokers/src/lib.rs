@@ -69,6 +69,7 @@ pub fn validate(folders: &[Folder], filter: &Filter, on_bytes: &(dyn Fn(u64) + S
     sort::ascending(&mut names);
     names.dedup();
     let (registry, mut findings) = match metadata::read(folders) {
+        Ok(None) => (None, Vec::from_iter(missing::metadata_log(folders))),
         Ok(registry) => (registry, Vec::new()),
         Err(error) => {
             (None, vec![Finding::new(Kind::Unreadable, format!("the controller's log: {error}"))])

@@ -1,7 +1,8 @@
 //! Finds replicas that are not in the folders. Any of them may know of committed records that the others lack: one in
 //! sync may have acknowledged them alone, and one that fell out of sync may have led before.
 
-use crate::folder::{Folder, PartitionName};
+use crate::finding::{Finding, Kind};
+use crate::folder::{Folder, METADATA_LOG, PartitionName};
 use crate::metadata::Registry;
 use crate::report::{PartitionReport, ReplicaReport};
 use highwater_base::account::first_few;
@@ -10,6 +11,18 @@ use std::collections::BTreeMap;
 
 /// For each partition with such, the brokers that the controller assigned to it, and whose logs are not here.
 pub(super) type Missing = BTreeMap<PartitionName, Vec<i32>>;
+
+/// The checks that need the controller's log.
+pub(super) const WITHOUT_METADATA: &str =
+    "not checked: elections and missing replicas, because no metadata log was read";
+
+/// Reports that the controller's log was not copied, if the cluster has one. Clusters with `ZooKeeper` have none.
+pub(super) fn metadata_log(folders: &[Folder]) -> Option<Finding> {
+    let words = format!(
+        "these folders belong to a KRaft cluster, but none has {METADATA_LOG}: add the metadata.log.dir of a controller"
+    );
+    folders.iter().any(|folder| folder.is_kraft).then(|| Finding::new(Kind::NotRead, words))
+}
 
 /// Finds the missing replicas of the wanted partitions.
 pub(super) fn find(
@@ -30,7 +43,10 @@ pub(super) fn find(
         let has_committed = current.iter().any(|it| it.committed() > Some(0));
         let is_here = |node: i32| {
             let is_due = has_committed && registry.may_lead(&name, node);
-            let is_wiped = |it: &ReplicaReport| is_due && it.end == 0 && it.committed() <= Some(0);
+            let is_wiped = |it: &ReplicaReport| {
+                it.found.contains_key(&Kind::NoSegment)
+                    || is_due && it.end == 0 && it.committed() <= Some(0)
+            };
             current.iter().any(|it| node_of(it) == Some(node) && !is_wiped(it))
                 || earlier.iter().any(|it| node_of(it) == Some(node) && !is_due)
         };

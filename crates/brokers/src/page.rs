@@ -11,6 +11,9 @@ impl Report {
         if let Some(missing) = crate::missing::in_words(&self.missing) {
             body.push_str(&format!("<p>{}</p>", escaped(&missing)));
         }
+        if !self.has_metadata {
+            body.push_str(&format!("<p>{}</p>", crate::missing::WITHOUT_METADATA));
+        }
         for finding in &self.findings {
             body.push_str(&format!("<p>{}</p>", escaped(&finding.to_text())));
         }

@@ -1,7 +1,7 @@
 //! The result of checking brokers' folders.
 
 use crate::finding::{Finding, Kind};
-use crate::folder::PartitionName;
+use crate::folder::{METADATA_LOG, PartitionName};
 use crate::metadata::{Life, Registry};
 use crate::missing::Missing;
 use highwater_base::account::{Account, Evidence};
@@ -76,6 +76,8 @@ pub struct Report {
     pub(super) set_aside: Vec<PathBuf>,
     pub(super) records: Account,
     pub(super) missing: Missing,
+    /// Whether the controller's log was read.
+    pub(super) has_metadata: bool,
 }
 
 impl ReplicaReport {
@@ -172,6 +174,15 @@ impl Report {
         for (name, partition) in &mut self.partitions {
             for replica in &mut partition.replicas {
                 let Some(last) = registry.last_epoch(name, replica.topic_id.as_deref()) else {
+                    let has_records = replica.batches > 0 && name.to_string() != METADATA_LOG;
+                    if has_records && registry.ends_before(name) {
+                        let words = format!(
+                            "{}: the controller's log here does not have this partition, so its elections and \
+                             missing replicas were not checked: add a recent folder of a controller",
+                            replica.broker
+                        );
+                        replica.find(Kind::MetadataBehind, words);
+                    }
                     continue;
                 };
                 replica.test(Kind::EpochGivenOut);
@@ -194,6 +205,7 @@ impl Report {
                 replica.find(kind, words);
             }
         }
+        self.has_metadata = true;
         self.tested = registry.tested;
         self.lives = registry.lives;
     }
@@ -253,6 +265,7 @@ impl Report {
             "set_aside": self.set_aside.iter().map(|path| path.display().to_string()).collect::<Vec<_>>(),
             "missing_replicas": self.missing.iter().map(|(name, brokers)| (name.to_string(), json!(brokers)))
                 .collect::<Map<_, _>>(),
+            "has_metadata_log": self.has_metadata,
             "lives": self.lives.iter().map(|(name, life)| (name.clone(), life.to_json()))
                 .collect::<Map<_, _>>(),
         })

@@ -44,6 +44,9 @@ impl Report {
         if let Some(missing) = missing::in_words(&self.missing) {
             text.push_str(&format!("{missing}\n"));
         }
+        if !self.has_metadata {
+            text.push_str(&format!("{}\n", missing::WITHOUT_METADATA));
+        }
         if let Some(first) = self.set_aside.first() {
             let folders = counted(self.set_aside.len() as u64, "folder");
             let first = printable(&first.display().to_string());

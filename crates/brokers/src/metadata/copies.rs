@@ -57,6 +57,7 @@ pub(crate) fn read(folders: &[Folder]) -> io::Result<Option<Registry>> {
                 best.start,
                 "there is no snapshot of earlier metadata, so partitions are known from their next full record on",
             );
+            known = best.start;
         }
     }
     registry.follow(&mut Log::open(&best.path, "")?, known)?;

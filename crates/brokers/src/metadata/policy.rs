@@ -55,7 +55,9 @@ impl Settings {
             Some(value) => self.values.insert((scope, setting), value),
             None => self.values.remove(&(scope, setting)),
         };
-        topics.iter().for_each(|topic| self.observe(topic));
+        for topic in topics {
+            self.observe(&topic);
+        }
     }
 
     /// Notes that these brokers have replicas of a topic. Its history begins with its first replica.

@@ -5,7 +5,7 @@ use super::life::{Life, Moment, in_words};
 use super::partition::Partition;
 use super::policy::{Policy, Settings};
 use super::records::{Record, values};
-use crate::finding::{Finding, Kind};
+use crate::finding::{Finding, Kind, offsets};
 use crate::folder::{METADATA_LOG, PartitionName};
 use crate::id::decode;
 use crate::log::{Log, Read};
@@ -88,7 +88,11 @@ impl Registry {
                     return Ok(());
                 }
             };
-            end = batch.last_offset.saturating_add(1);
+            if batch.base_offset > end {
+                let why = format!("it skips {}", offsets(end, batch.base_offset));
+                self.note_gap(name(end), &why);
+            }
+            end = end.max(batch.last_offset.saturating_add(1));
             if batch.is_control() || batch.last_offset < from {
                 continue;
             }
@@ -356,6 +360,12 @@ impl Registry {
         }
         let life = self.lives.get(&name.to_string())?;
         life.moments.iter().map(|moment| moment.leader_epoch).max()
+    }
+
+    /// Whether the log may end before the creation of a partition whose topic id it lacks. If a snapshot has another
+    /// topic of this name, the id is that of a deleted one. Gaps are reported as such.
+    pub(crate) fn ends_before(&self, name: &PartitionName) -> bool {
+        !self.has_gap && (self.is_complete || !self.lives.contains_key(&name.to_string()))
     }
 
     /// Whether every assigned leader epoch is known.

@@ -63,6 +63,7 @@ fn invalid_controller_records_are_found() {
 /// Brokers amend their registrations after an upgrade of `metadata.version`.
 #[test]
 fn only_another_incarnation_needs_a_greater_broker_epoch() {
+    let found = |values: &[Vec<u8>]| found(&[&[topic(), led(1, 2)], values].concat());
     assert_eq!(found(&[register(1, 7, 5, 2), register(1, 7, 5, 3)]), []);
     assert_eq!(found(&[register(1, 7, 5, 3), register(1, 8, 6, 3)]), []);
     assert_eq!(found(&[register(1, 7, 5, 3), register(1, 8, 5, 3)]), [Kind::BrokerEpochs]);
@@ -96,9 +97,9 @@ fn unknown_types_and_versions_are_notes() {
         // A truncated record.
         metadata::value(2, 0, &[&[9]]),
     ] {
-        assert_eq!(found(&[topic(), value]), [Kind::NotRead]);
+        assert_eq!(found(&[topic(), led(1, 2), value]), [Kind::NotRead]);
     }
-    assert_eq!(found(&[topic(), metadata::value(20, 0, &[&[0]])]), []);
+    assert_eq!(found(&[topic(), led(1, 2), metadata::value(20, 0, &[&[0]])]), []);
 }
 
 /// The numbers of `MetadataRecordType` in Apache Kafka 4.4.0, with their highest versions.

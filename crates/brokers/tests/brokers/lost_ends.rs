@@ -77,15 +77,26 @@ fn absent_brokers_may_have_missing_records() {
 #[test]
 fn a_partition_without_any_folder_is_no_clean_result() {
     let cluster = Cluster::new(2);
+    let orders = Partition { replicas: vec![1, 2], leader_epoch: 2, ..Partition::new(1, &[1, 2]) };
     let other = Partition { topic: [8; 16], ..Partition::new(1, &[1, 2]) };
-    let values = [metadata::named_topic("payments", [8; 16]), other.value()];
+    let values = [
+        metadata::topic(TOPIC),
+        orders.value(),
+        metadata::named_topic("payments", [8; 16]),
+        other.value(),
+    ];
     cluster.write_log(1, CONTROLLER_LOG, &metadata::log(&values));
     assert_eq!(cluster.result(), ("undecided", vec![Kind::NotHere]));
     let text = cluster.report().to_text(false);
     assert!(text.contains("1 partitions are in no folder, such as payments-0"), "{text}");
     // These brokers need not have the partition, but nothing shows that its own brokers still do.
     let other = Partition { replicas: vec![8, 9], ..other };
-    let values = [metadata::named_topic("payments", [8; 16]), other.value()];
+    let values = [
+        metadata::topic(TOPIC),
+        orders.value(),
+        metadata::named_topic("payments", [8; 16]),
+        other.value(),
+    ];
     cluster.write_log(1, CONTROLLER_LOG, &metadata::log(&values));
     assert_eq!(cluster.result(), ("undecided", vec![]));
     assert!(cluster.report().to_text(false).contains("payments-0 on the brokers [8, 9]"));

@@ -11,6 +11,7 @@ mod first_segments;
 mod from_the_model;
 mod lost_ends;
 mod metadata;
+mod missing_metadata;
 mod page;
 mod real_clusters;
 mod records;

@@ -1,7 +1,7 @@
 //! Data folders of real clusters of Apache Kafka 4.4.0. They ran on one machine for these tests, and were copied
 //! without index files. Each archive describes its history in `truth.txt`.
 
-use crate::cluster::{found, report};
+use crate::cluster::{CONTROLLER_LOG, found, report};
 use flate2::read::GzDecoder;
 use highwater_brokers::{Filter, Folder, Kind, Report, validate};
 use std::fs;
@@ -81,6 +81,17 @@ fn a_replica_that_is_missing_is_named() {
     assert_eq!(report.verdict(), "undecided");
     assert!(text.contains("missing: replicas of orders-0 on the brokers [2]"), "{text}");
     assert_eq!(report.to_json()["missing_replicas"]["orders-0"][0], 2);
+}
+
+#[test]
+fn a_kraft_cluster_without_its_metadata_log_is_undecided() {
+    let (_place, folders) = folders("changed");
+    let without = folders.iter().map(|folder| {
+        fs::remove_dir_all(folder.path.join(CONTROLLER_LOG)).unwrap();
+        Folder::read(&folder.path).unwrap()
+    });
+    let report = report(&without.collect::<Vec<_>>());
+    assert_eq!((report.verdict(), found(&report)), ("undecided", vec![Kind::NotRead]));
 }
 
 #[test]

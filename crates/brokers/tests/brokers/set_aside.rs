@@ -30,6 +30,13 @@ fn a_partition_that_is_only_set_aside_is_undecided() {
 }
 
 #[test]
+fn an_only_copy_that_cannot_be_read_is_undecided() {
+    let cluster = Cluster::new(2);
+    cluster.write(2, &format!("payments-0.{ID}-stray/{:020}.log/is-a-folder", 0), "");
+    assert_eq!(cluster.result(), ("undecided", vec![Kind::NotHere]));
+}
+
+#[test]
 fn a_swap_file_replaces_its_segments_unless_cleaning_was_unfinished() {
     let (cluster, log) = (Cluster::new(2), log());
     cluster.write_log(1, "orders-0", &log[..1]);

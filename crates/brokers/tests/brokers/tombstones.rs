@@ -17,11 +17,11 @@ fn cluster(first: &[i64], second: &[i64]) -> Cluster {
     };
     let cluster = Cluster::without_topics(2);
     let only = [keyed(0, "k", Some("a"))];
-    cluster.write_log(1, "orders-0", &Vec::from_iter(first.iter().map(later)));
+    cluster.write_log(1, "orders-0", &first.iter().map(later).collect::<Vec<_>>());
     cluster.write_log(
         2,
         "orders-0",
-        &Vec::from_iter(only.into_iter().chain(second.iter().map(later))),
+        &only.into_iter().chain(second.iter().map(later)).collect::<Vec<_>>(),
     );
     cluster.write(1, "cleaner-offset-checkpoint", "0\n1\norders 0 3\n");
     cluster.commit(1, first.last().unwrap() + 1);
