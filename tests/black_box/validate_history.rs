@@ -84,6 +84,19 @@ fn keys_are_checked_separately() {
 }
 
 #[test]
+fn a_queue_may_end_with_a_drain() {
+    let enqueue = |it| format!("0 :invoke :enqueue nil\n0 :ok :enqueue {it}\n");
+    let start = enqueue("1") + &enqueue(":a") + "1 :invoke :drain nil\n";
+    for (end, code) in
+        [(":ok :drain [1 :a]", 0), (":info :drain nil", 3), (":ok :drain #{1 :a}", 2)]
+    {
+        decide(&format!("{start}1 {end}\n"), "queue", code);
+    }
+    decide(&format!("{start}1 :ok :drain [1 \"a\"]\n"), "queue", 1)
+        .stdout(contains("the state after them: [1, :a]"));
+}
+
+#[test]
 fn invalid_histories_are_refused_with_their_line() {
     let call = "{:process 0, :type :invoke, :f :write, :value 1}\n";
     let back = "{:process 0, :type :ok, :f :write, :value 1}\n";

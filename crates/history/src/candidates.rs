@@ -60,7 +60,9 @@ impl Seen {
                 Call::Find(Returned::One(value)) | Call::Take(Some(value)) => {
                     seen.values.insert(*value);
                 }
-                Call::Find(Returned::Many(values, _)) => seen.values.extend(values.iter()),
+                Call::Find(Returned::Many(values, _)) | Call::Drain(values) => {
+                    seen.values.extend(values.iter());
+                }
                 Call::Find(Returned::Text(text, _)) => match seen.texts.last_mut() {
                     Some(last) if text.starts_with(&**last) => *last = text.clone(),
                     _ => seen.texts.push(text.clone()),
@@ -75,7 +77,8 @@ impl Seen {
                 | Call::PutText(_)
                 | Call::AppendText(_)
                 | Call::Push(_)
-                | Call::Take(None) => {}
+                | Call::Take(None)
+                | Call::TakeAny => {}
             }
         }
         seen

@@ -6,13 +6,13 @@ use crate::error::Problem;
 use crate::evidence::{check_shape, why_untested};
 use crate::keys::{Keys, take_apart};
 use crate::object::Model;
-use crate::operation::Operation;
-use crate::operation::Workload;
+use crate::operation::{Ended, Operation, Workload};
 use crate::read::{Stop, each_operation};
 use crate::report::{KeyReport, Report};
+use crate::values::{self, plain};
 use crate::verdict::NO_MEMORY;
 use crate::verdict::{Limits, Verdict};
-use crate::{canonical, edn, elements};
+use crate::{arguments, canonical, edn, elements};
 use highwater_base::account::Account;
 use highwater_base::parallel;
 use highwater_base::sort;
@@ -85,13 +85,13 @@ pub fn account_objects(
     go_on: &(dyn Fn() -> bool + Sync),
 ) -> Result<(Answer, Option<Account>), HistoryError> {
     let error = |(line, reason): Problem| HistoryError::new(file, line, reason);
-    let (mut operations, has_memory) = operations(file)?;
+    let History { mut operations, has_memory, unchecked } = history(file)?;
     if !has_memory {
         let report = without_memory(question.model, operations.len());
         return Ok((Answer { report, has_pairs: false }, None));
     }
     let has_pairs = take_apart(&mut operations, question.keys).map_err(error)?;
-    let (report, account) = decide_all(operations, question, go_on).map_err(error)?;
+    let (report, account) = decide_all(operations, unchecked, question, go_on).map_err(error)?;
     Ok((Answer { report, has_pairs: has_pairs && question.keys == Keys::Seen }, account))
 }
 
@@ -100,7 +100,7 @@ pub fn account_objects(
 /// # Errors
 /// If a line is invalid, an operation returns without a call, or a process has two open calls.
 pub fn read(file: &Path) -> Result<Vec<Operation>, HistoryError> {
-    let (operations, has_memory) = operations(file)?;
+    let History { operations, has_memory, .. } = history(file)?;
     if has_memory { Ok(operations) } else { Err(HistoryError::new(file, 1, NO_MEMORY)) }
 }
 
@@ -114,33 +114,57 @@ pub fn check(
     limits: Limits,
     go_on: &(dyn Fn() -> bool + Sync),
 ) -> Result<Report, (usize, String)> {
-    Ok(decide_all(operations, &Question { limits, ..Question::new(model) }, go_on)?.0)
+    Ok(decide_all(operations, None, &Question { limits, ..Question::new(model) }, go_on)?.0)
 }
 
-/// Parses a value in the notation of histories: JSON or EDN.
+/// Parses a value in the notation of histories: JSON or EDN. A bare word is a string, because shells remove quotes.
 ///
 /// # Errors
 /// If the text is neither.
 pub fn value(text: &str) -> Result<Value, String> {
-    if let Ok(value) = serde_json::from_str(text) {
-        return canonical::of_json(value);
+    if let Ok(Ok(value)) = serde_json::from_str(text).map(canonical::of_json) {
+        return Ok(value);
     }
     match edn::read(text) {
-        Ok(Some(edn::Read { value, rest, .. })) if rest.trim().is_empty() => Ok(value),
+        Ok(Some(edn::Read { value, rest, .. })) if rest.trim().is_empty() => {
+            let is_word = text.trim_start().starts_with(char::is_alphabetic);
+            Ok(if is_word { plain(&value) } else { value })
+        }
         _ => Err(format!("{text:?} is not a JSON or EDN value")),
     }
 }
 
-/// The operations in the order of their calls, and whether memory sufficed for all of them.
-fn operations(file: &Path) -> Result<(Vec<Operation>, bool), HistoryError> {
-    let mut operations = Vec::new();
+/// The content of a file.
+struct History {
+    /// The operations in the order of their calls.
+    operations: Vec<Operation>,
+    /// Whether memory sufficed for all of them.
+    has_memory: bool,
+    /// The reason why the history cannot be clean, if it has results that the operations lack.
+    unchecked: Option<&'static str>,
+}
+
+const PARTIAL_DRAIN: &str = "a drain of unknown outcome has a list, which is not checked; to decide, record each \
+                             element that it received as a dequeue";
+
+fn history(file: &Path) -> Result<History, HistoryError> {
+    let (mut operations, mut unchecked) = (Vec::new(), None);
     let has_memory = each_operation(file, Workload::Objects, &mut |ended| {
+        let Ended { operation, partial, .. } = ended;
+        // The list may be an error, or elements, which could be duplicates or out of order.
+        if operation.f == "drain"
+            && !operation.is_refused
+            && partial != operation.input
+            && values::elements(&partial).is_some_and(|all| !all.is_empty())
+        {
+            unchecked = Some(PARTIAL_DRAIN);
+        }
         operations.try_reserve(1).map_err(|_| Stop::NoMemory)?;
-        operations.push(ended.operation);
+        operations.push(operation);
         Ok(())
     })?;
     sort::by_number(&mut operations, |operation| operation.called);
-    Ok((operations, has_memory))
+    Ok(History { operations, has_memory, unchecked })
 }
 
 /// The report for a history that does not fit into memory.
@@ -151,18 +175,19 @@ fn without_memory(model: Model, operations: usize) -> Report {
 }
 
 fn decide_all(
-    operations: Vec<Operation>,
+    mut operations: Vec<Operation>,
+    unchecked: Option<&'static str>,
     question: &Question,
     go_on: &(dyn Fn() -> bool + Sync),
 ) -> Result<(Report, Option<Account>), Problem> {
     let Question { model, initial, limits, .. } = question;
     operations.iter().try_for_each(|operation| check_shape(operation, *model))?;
-    let mut operations = operations;
+    arguments::prepare(&mut operations, *model);
     if !operations.iter().all(|one| one.key == operations[0].key) {
         sort::by_key(&mut operations, |one| one.key.to_string());
     }
     let by_key: Vec<_> = operations.chunk_by(|one, next| one.key == next.key).collect();
-    let untested = why_untested(&by_key, *model);
+    let untested = unchecked.or_else(|| why_untested(&by_key, *model));
     let keys = parallel::map(by_key.len(), |place| {
         let operations = by_key[place];
         let verdict = decide(operations, *model, initial, *limits, go_on)?;
@@ -175,7 +200,7 @@ fn decide_all(
             Verdict::Violated { operation, .. } => around(operations, operation),
             _ => Vec::new(),
         };
-        let (key, operations) = (operations[0].key.clone(), operations.len());
+        let (key, operations) = (plain(&operations[0].key), operations.len());
         Ok::<_, Problem>((KeyReport { key, operations, verdict, around }, account))
     });
     let (mut report, mut all) = (Report { model: *model, keys: Vec::new() }, Account::default());

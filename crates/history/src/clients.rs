@@ -1,11 +1,12 @@
 //! Applies the operations of producers and consumers to the logs.
 
-use crate::consumers::{Consumer, Position, name};
+use crate::consumers::{Consumer, Position, identity};
 use crate::error::Problem;
 use crate::log::{Log, Offset};
 use crate::log_report::{AccountedLogs, Logs};
 use crate::operation::{Ended, Operation};
 use crate::producers::{Outcome, Sender, on_cycle};
+use crate::values::{entries, json_key, name, of_key, shown, text};
 use highwater_base::account::Account;
 use highwater_base::sort;
 use serde_json::Value;
@@ -36,17 +37,19 @@ impl<'v> Steps<'v> {
             (_, Value::Array(all)) => {
                 for step in all {
                     match step.as_array().map(Vec::as_slice).unwrap_or_default() {
-                        [kind, log, value] if kind == "send" => steps.sends.push((log, value)),
-                        [kind, polled] if kind == "poll" => steps.polls.push(polled),
-                        [kind] if kind == "poll" => {}
-                        _ => return Err(format!("{step} is neither a send nor a poll")),
+                        [kind, log, value] if name(kind) == Some("send") => {
+                            steps.sends.push((log, value));
+                        }
+                        [kind, polled] if name(kind) == Some("poll") => steps.polls.push(polled),
+                        [kind] if name(kind) == Some("poll") => {}
+                        _ => return Err(format!("{} is neither a send nor a poll", shown(step))),
                     }
                 }
             }
             ("poll", _) => steps.polls.push(value),
             (f, _) => {
                 let expected = "expected steps such as [[:send :x 1] [:poll]]";
-                return Err(format!("{f} has the value {value}: {expected}"));
+                return Err(format!("{f} has the value {}: {expected}", shown(value)));
             }
         }
         Ok(steps)
@@ -75,8 +78,7 @@ impl Clients {
             asked => asked.map_err(problem(*called))?,
         };
         // In place of results, a `fail` or `info` may have an error.
-        let is_by_log =
-            |it: &Value| it.as_object().is_some_and(|it| it.values().any(Value::is_array));
+        let is_by_log = |it: &Value| entries(it).is_some_and(|it| it.values().any(Value::is_array));
         let has_results = partial.is_array() || f == "poll" && is_by_log(partial);
         let answered = match output {
             Some(output) => Steps::of(operation, output).map_err(problem(*returned))?,
@@ -130,7 +132,7 @@ impl Clients {
                     (offset, stored) => (Offset::At(offset), stored),
                 },
             };
-            let log = self.logs.entry(name(log)).or_default();
+            let log = self.logs.entry(identity(log)).or_default();
             log.send(value, stored, offset, sender, outcome == Outcome::Refused);
         }
         Ok(Some(sender))
@@ -147,15 +149,16 @@ impl Clients {
         let mut reached: HashMap<&str, Position> = HashMap::new();
         for polled in polls.iter().filter(|polled| !polled.is_null()) {
             let consumer = self.consumers.entry(operation.process.clone()).or_default();
-            let polled = polled.as_object().ok_or("a poll must return values by log")?;
-            for (name, values) in polled {
+            let polled = entries(polled).ok_or("a poll must return values by log")?;
+            for (key, values) in polled {
+                let name = json_key(key);
                 let values =
                     values.as_array().ok_or("a poll must return a list of values for each log")?;
-                let log = self.logs.entry(name.clone()).or_default();
+                let log = self.logs.entry(name.to_owned()).or_default();
                 let mut last = None;
                 for value in values {
                     let (offset, value) = offset_and_value(value)?;
-                    let before = last.or_else(|| match reached.get(name.as_str()) {
+                    let before = last.or_else(|| match reached.get(name) {
                         Some(_) if consumer.is_in_group && *may_rebalance => None,
                         Some(position) => Some(*position),
                         None => consumer.position(name, offset),
@@ -166,7 +169,7 @@ impl Clients {
                     log.poll(offset, value, operation, sender);
                     last = Some((offset, line));
                 }
-                reached.extend(last.map(|position| (name.as_str(), position)));
+                reached.extend(last.map(|position| (name, position)));
             }
         }
         let Some(consumer) = self.consumers.get_mut(&operation.process) else { return Ok(()) };
@@ -193,6 +196,7 @@ impl Clients {
         let cycle = on_cycle(dependencies, senders.len());
         let (mut report, mut account) = (Logs::default(), Account::default());
         for ((name, mut log), number) in logs.into_iter().zip(0..) {
+            let name = text(&of_key(&name)).into_owned();
             log.acknowledge(&name, &senders, &mut account);
             report.polled += log.polled();
             report.wrong.extend(log.judge(&name, &senders, cycle.filter(|it| it.log == number)));
@@ -211,5 +215,5 @@ fn offset_and_value(at: &Value) -> Result<(i64, &Value), String> {
     {
         return Ok((offset, value));
     }
-    Err(format!("{at} is not an [offset, value] pair whose offset is a whole number"))
+    Err(format!("{} is not an [offset, value] pair whose offset is a whole number", shown(at)))
 }

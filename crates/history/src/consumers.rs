@@ -1,5 +1,6 @@
 //! Tracks the position of each consumer in each log.
 
+use crate::values::{elements, json_key, key};
 use serde_json::Value;
 use std::collections::{BTreeMap, HashMap};
 
@@ -20,7 +21,7 @@ impl Consumer {
     /// Subscribes to these logs, keeping the positions in logs read before.
     pub(super) fn listen(&mut self, is_in_group: bool, logs: &Value) {
         self.is_in_group = is_in_group;
-        let logs: Vec<_> = logs.as_array().into_iter().flatten().map(name).collect();
+        let logs: Vec<_> = elements(logs).into_iter().flatten().map(identity).collect();
         self.positions.retain(|log, _| logs.contains(log));
         self.tentative.retain(|log, _| logs.contains(log));
     }
@@ -47,7 +48,7 @@ impl Consumer {
     }
 }
 
-/// The name of a log in reports.
-pub(super) fn name(log: &Value) -> String {
-    log.as_str().map_or_else(|| log.to_string(), str::to_owned)
+/// The text that identifies a log. The logs `1` and `"1"` are the same, because a poll in JSON cannot tell them apart.
+pub(super) fn identity(log: &Value) -> String {
+    json_key(&key(log.clone())).to_owned()
 }

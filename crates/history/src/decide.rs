@@ -4,6 +4,7 @@ use crate::error::Problem;
 use crate::linearizable::search;
 use crate::object::Model;
 use crate::operation::Operation;
+use crate::values::shown;
 use crate::verdict::{Limits, Verdict};
 use crate::{counter, set, zones};
 use serde_json::Value;
@@ -37,6 +38,7 @@ pub(super) fn decide(
         && let Some(Operation { f, lines: (line, _), .. }) =
             failed_write(operations, operation, found)
     {
+        let found = shown(found);
         could_be.push(format!("{found}, if the {f} in line {line} took effect although it failed"));
     } else if let Verdict::Violated { operation, could_be, .. } = &mut verdict
         && let Some(found) = found_in_register(operation, model).filter(|found| *found != initial)
@@ -47,6 +49,7 @@ pub(super) fn decide(
         could_be.push(if found.is_null() {
             "nothing, if the register was initially empty (then leave out --initial)".into()
         } else {
+            let found = shown(found);
             format!("{found}, if the register began with it (then give --initial '{found}')")
         });
     }

@@ -1,9 +1,13 @@
 //! Turns the fields of a line into an event.
 
 use crate::error::Problem;
-use crate::keywords::{Keywords, Name};
 use crate::operation::{Event, Phase, Workload};
+use crate::values::{elements, name, shown, text};
 use serde_json::{Map, Value};
+
+/// The fields that the checks use.
+pub(super) const FIELDS: [&str; 7] =
+    ["process", "type", "f", "key", "value", "seek-to-beginning?", "rebalance-log"];
 
 /// The fields of an event, as the file has them.
 pub(super) struct Fields {
@@ -13,35 +17,30 @@ pub(super) struct Fields {
     pub(super) has_tuple: bool,
     /// Whether the file has all fields of the event. A log has only some.
     pub(super) is_whole: bool,
-    /// The keywords and strings in the value, if it is EDN.
-    pub(super) names: Vec<Name>,
     /// Returns the canonical form of a value.
     pub(super) equal: fn(Value) -> Result<Value, String>,
 }
 
 impl Fields {
     /// The event; `None` if it does not belong to a client.
-    pub(super) fn event(
-        self,
-        workload: Workload,
-        keywords: &mut Keywords,
-    ) -> Result<Option<Event>, Problem> {
-        let Self { mut fields, line, has_tuple, is_whole, names, equal } = self;
+    pub(super) fn event(self, workload: Workload) -> Result<Option<Event>, Problem> {
+        let Self { mut fields, line, has_tuple, is_whole, equal } = self;
         let missing = |name: &str| (line, format!("there is no field {name:?}"));
         let process = fields.remove("process").ok_or_else(|| missing("process"))?;
         let process = equal(process).map_err(|reason| (line, reason))?;
+        let process = text(&process).into_owned();
         if process == "nemesis" {
             return Ok(None);
         }
-        let mut text = |name: &str| match fields.remove(name) {
-            Some(Value::String(text)) => Ok(text),
-            None | Some(Value::Null) if name == "f" && workload == Workload::Transactions => {
-                Ok("txn".to_owned())
+        let name_in = |field: &str| match fields.get(field) {
+            None | Some(Value::Null) if field == "f" && workload == Workload::Transactions => {
+                Ok("txn")
             }
-            Some(other) => Err((line, format!("its {name} is {other}; expected a name"))),
-            None => Err(missing(name)),
+            Some(value) => name(value)
+                .ok_or_else(|| (line, format!("its {field} is {}; expected a name", shown(value)))),
+            None => Err(missing(field)),
         };
-        let phase = match text("type")?.as_str() {
+        let phase = match name_in("type")? {
             "invoke" => Phase::Called,
             "ok" => Phase::Returned,
             "fail" => Phase::Failed,
@@ -51,7 +50,7 @@ impl Fields {
                 return Err((line, reason));
             }
         };
-        let f = text("f")?;
+        let f = name_in("f")?.to_owned();
         let mut field = |name: &str| {
             fields.remove(name).map(equal).transpose().map_err(|reason| (line, reason))
         };
@@ -71,10 +70,9 @@ impl Fields {
             // The consumer starts again, so it keeps no position.
             value = None;
         }
-        let rebalances = fields.get("rebalance-log").and_then(Value::as_array);
+        let rebalances = fields.get("rebalance-log").and_then(elements);
         let may_rebalance = !is_whole || rebalances.is_some_and(|all| !all.is_empty());
-        let process = if let Value::String(name) = process { name } else { process.to_string() };
-        let event = Event {
+        Ok(Some(Event {
             line,
             process,
             phase,
@@ -83,9 +81,7 @@ impl Fields {
             value: value.unwrap_or_default(),
             lacks_result,
             may_rebalance,
-        };
-        keywords.add(&event, &names)?;
-        Ok(Some(event))
+        }))
     }
 }
 
@@ -96,7 +92,7 @@ fn takes_a_value(f: &str) -> bool {
 
 /// Whether a successful return requires a value; writes do not.
 fn returns_a_value(f: &str) -> bool {
-    matches!(f, "read" | "get" | "dequeue" | "poll" | "txn")
+    matches!(f, "read" | "get" | "dequeue" | "drain" | "poll" | "txn")
 }
 
 /// Whether some model has this operation.

@@ -1,17 +1,19 @@
 //! Checks that the answers of a history can support a verdict.
 
-use crate::elements::has_elements;
+use crate::elements::{has_elements, removed};
 use crate::error::Problem;
 use crate::object::{Model, Table};
 use crate::operation::Operation;
+use crate::values::{name, shown};
 use serde_json::Value;
 
 /// Refuses an operation of another workload, even a failed one, and a result that the model would take for another.
 pub(super) fn check_shape(operation: &Operation, model: Model) -> Result<(), Problem> {
+    let is_write = |step: &Value| name(&step[0]) == Some("w");
     let workload = match operation.f.as_str() {
         "transfer" => Some("bank"),
         "broadcast" => Some("broadcast"),
-        "txn" if operation.input.as_array().into_iter().flatten().any(|it| it[0] == "w") => {
+        "txn" if operation.input.as_array().into_iter().flatten().any(is_write) => {
             Some("rw-register")
         }
         _ => None,
@@ -24,12 +26,13 @@ pub(super) fn check_shape(operation: &Operation, model: Model) -> Result<(), Pro
     }
     let Some(output) = &operation.output else { return Ok(()) };
     let expected = match (operation.f.as_str(), model, output) {
-        ("read", Model::Append, Value::Array(_) | Value::Null) => return Ok(()),
+        ("read" | "drain", _, Value::Array(_) | Value::Null) => return Ok(()),
+        ("drain", ..) => "expected a list of the elements, in the order of their removal",
         ("read", Model::Append, _) => "expected a list",
         ("cas", _, Value::Bool(false)) => "a cas without effect needs the type fail",
         _ => return Ok(()),
     };
-    Err((operation.lines.1, format!("{} returns {output}: {expected}", operation.f)))
+    Err((operation.lines.1, format!("{} returns {}: {expected}", operation.f, shown(output))))
 }
 
 const fn functions(model: Model) -> &'static [&'static str] {
@@ -38,7 +41,7 @@ const fn functions(model: Model) -> &'static [&'static str] {
         Model::CasRegister | Model::StrictCasRegister => &["read", "write", "cas"],
         Model::Kv => &["get", "read", "put", "write", "append"],
         Model::Append => &["read", "append", "add"],
-        Model::Queue => &["enqueue", "dequeue"],
+        Model::Queue => &["enqueue", "dequeue", "drain"],
         Model::Set | Model::Counter => &["read", "add"],
     }
 }
@@ -75,10 +78,13 @@ fn shows_a_write(operations: &[Operation], model: Model) -> bool {
     #[expect(clippy::zero_sized_map_values, reason = "the crate has a fast table, but no such set")]
     let written: Table<&Value, ()> =
         unknown.map(|one| (if one.f == "cas" { &one.input[1] } else { &one.input }, ())).collect();
+    if model == Model::Queue {
+        return operations.iter().flat_map(removed).any(|found| written.contains_key(found));
+    }
     let mut found = operations.iter().filter_map(|one| one.output.as_ref());
     !written.is_empty()
         && found.any(|found| match found {
-            _ if model.is_register() || model == Model::Queue => written.contains_key(found),
+            _ if model.is_register() => written.contains_key(found),
             Value::Array(elements) => !elements.is_empty(),
             _ => !found.is_null() && *found != "" && *found != 0,
         })
@@ -89,7 +95,7 @@ fn is_answered(one: &Operation, model: Model) -> bool {
 }
 
 fn is_read(one: &Operation) -> bool {
-    matches!(one.f.as_str(), "read" | "get" | "dequeue" | "cas")
+    matches!(one.f.as_str(), "read" | "get" | "dequeue" | "drain" | "cas")
 }
 
 fn is_acknowledged_write(one: &Operation) -> bool {

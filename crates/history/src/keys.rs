@@ -3,6 +3,7 @@
 
 use crate::error::Problem;
 use crate::operation::{Operation, other_key};
+use crate::values::shown;
 use serde_json::Value;
 
 /// Whether values are pairs of key and value.
@@ -61,7 +62,7 @@ pub(super) fn take_apart(operations: &mut [Operation], keys: Keys) -> Result<boo
             }
             None => String::new(),
         };
-        return Err((line, format!("{value} is not a [key value] pair{others}")));
+        return Err((line, format!("{} is not a [key value] pair{others}", shown(value))));
     }
     for operation in operations {
         let Some((key, input)) = pair(&operation.input) else { continue };
@@ -85,7 +86,7 @@ fn pair(value: &Value) -> Option<(&Value, &Value)> {
 }
 
 fn is_read_only(operation: &Operation) -> bool {
-    matches!(operation.f.as_str(), "read" | "get" | "dequeue")
+    matches!(operation.f.as_str(), "read" | "get" | "dequeue" | "drain")
 }
 
 /// Whether this is a read called with `[key nil]`. Without keys, reads are called with nil.

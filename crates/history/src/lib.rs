@@ -5,6 +5,7 @@
 //! "Linearizability: a correctness condition for concurrent objects", 1990). Objects with different keys are checked
 //! separately, because a history is linearizable if and only if the history of each object is.
 
+mod arguments;
 mod bits;
 mod candidates;
 mod canonical;
@@ -21,7 +22,6 @@ mod event;
 mod evidence;
 mod findings;
 mod keys;
-mod keywords;
 mod linearizable;
 mod lines;
 mod log;
@@ -39,6 +39,7 @@ mod set;
 #[cfg(test)]
 mod tests;
 mod transactions;
+mod values;
 mod verdict;
 mod versions;
 mod zones;

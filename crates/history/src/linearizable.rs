@@ -7,16 +7,19 @@
 //!
 //! A read takes effect as soon as possible, because it does not change the state.
 //!
+//! A drain is a sequence of dequeues between its call and its return. Other operations can take effect between them,
+//! so a configuration counts the elements that each open drain has removed.
+//!
 //! Operations with unknown outcome never return, and each may have taken effect or not. Two configurations may differ
 //! only in the set of such operations that they have applied. If one set contains the other, only the configuration
 //! with the smaller set is kept: it can still apply the rest. So not all subsets are enumerated.
 
 use crate::bits::Bits;
 use crate::candidates::{Candidate, asked};
-use crate::configuration::{Configuration, MinimalSets};
+use crate::configuration::{Configuration, Drained, MinimalSets};
 use crate::error::Problem;
 use crate::lookahead::Lookahead;
-use crate::object::{Model, Objects};
+use crate::object::{Call, Model, Objects};
 use crate::operation::Operation;
 use crate::order::{Order, Orders};
 use crate::verdict::NO_MEMORY;
@@ -92,8 +95,8 @@ fn search_with(
         go_on,
         orders,
     };
-    let (done, unknown) = (Bits::default(), Bits::default());
-    let start = Configuration { state: initial, done, unknown, order: Order::EMPTY };
+    let (done, drained, unknown) = (Bits::default(), Drained::new(), Bits::default());
+    let start = Configuration { state: initial, done, drained, unknown, order: Order::EMPTY };
     let mut configurations = vec![start];
     for (now, place) in moments {
         if decision.ahead.as_ref().is_some_and(Lookahead::is_empty) {
@@ -283,12 +286,27 @@ impl Decision<'_, '_> {
         let Self { objects, asked, open, unknown, orders, .. } = self;
         for place in open.iter() {
             let Candidate { act, number, slot, .. } = &asked[*place];
-            if !from.done.contains(*slot)
-                && let Some(state) = objects.step(from.state, *number, act)
-            {
+            if from.done.contains(*slot) {
+                continue;
+            }
+            let removed = from.drained.get(slot).copied().unwrap_or(0);
+            let state = match act {
+                Call::Drain(all) if removed < all.len() => {
+                    if let Some(state) = objects.without_first(from.state, all[removed]) {
+                        let mut next = Configuration { state, ..from.clone() };
+                        next.drained.insert(*slot, removed + 1);
+                        steps.push(next);
+                    }
+                    continue;
+                }
+                Call::Drain(_) => objects.is_empty(from.state).then_some(from.state),
+                _ => objects.step(from.state, *number, act),
+            };
+            if let Some(state) = state {
                 let (done, unknown) = (from.done.with(*slot), from.unknown.clone());
-                let order = orders.then(from.order, *place);
-                steps.push(Configuration { state, done, unknown, order });
+                let (order, mut drained) = (orders.then(from.order, *place), from.drained.clone());
+                drained.remove(slot);
+                steps.push(Configuration { state, done, drained, unknown, order });
             }
         }
         // Equal operations of unknown outcome are interchangeable, so only the first is tried.
@@ -300,9 +318,15 @@ impl Decision<'_, '_> {
             }
             let state = objects.step(from.state, *number, act);
             if let Some(state) = state.filter(|state| *state != from.state) {
-                let (done, unknown) = (from.done.clone(), from.unknown.with(*slot));
+                // A drain is never used up.
+                let unknown = if *act == Call::TakeAny {
+                    from.unknown.clone()
+                } else {
+                    from.unknown.with(*slot)
+                };
+                let (done, drained) = (from.done.clone(), from.drained.clone());
                 let order = orders.then(from.order, *place);
-                steps.push(Configuration { state, done, unknown, order });
+                steps.push(Configuration { state, done, drained, unknown, order });
             }
         }
         steps

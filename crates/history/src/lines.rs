@@ -29,10 +29,8 @@ pub(super) fn fields(line: &str, number: usize) -> Result<Option<Fields>, Proble
     let fields = [("process", process), ("type", bare(kind)), ("f", bare(f))];
     let mut fields: Map<String, Value> =
         fields.into_iter().map(|(name, value)| (name.to_owned(), value.into())).collect();
-    let (value, names) = value.map(|read| (read.value, read.names)).unzip();
-    fields.extend(value.map(|value| ("value".to_owned(), value)));
-    let names = names.unwrap_or_default();
-    Ok(Some(Fields { fields, line: number, has_tuple, is_whole: false, names, equal: Ok }))
+    fields.extend(value.map(|read| ("value".to_owned(), read.value)));
+    Ok(Some(Fields { fields, line: number, has_tuple, is_whole: false, equal: Ok }))
 }
 
 fn bare(word: &str) -> &str {

@@ -7,6 +7,7 @@ use crate::object::Table;
 use crate::operation::Operation;
 use crate::producers::{Dependency, Outcome, Sender};
 use crate::report::shortened;
+use crate::values::shown;
 use highwater_base::account::Account;
 use highwater_base::sort;
 use serde_json::Value;
@@ -96,6 +97,8 @@ impl Log {
         }
         let (text, number): (Arc<str>, _) = (text.into(), self.values.len() as u32);
         self.numbers.insert(text.clone(), number);
+        // JSON escapes the mark of other types. Without one, the report shares the text.
+        let text = if text.contains('\\') { shown(value).into() } else { text };
         let known = Known { text, sender: None, sends: 0, is_polled: false };
         self.values.push(known);
         number

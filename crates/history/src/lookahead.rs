@@ -26,7 +26,12 @@ fn keeps(act: &Call) -> bool {
     match act {
         Call::Find(found) => !matches!(found, Returned::One(_) | Returned::Sum(_)),
         Call::AppendText(_) | Call::Push(_) | Call::PutText(_) => true,
-        Call::Write(_) | Call::Swap(..) | Call::Take(_) | Call::Add(_) => false,
+        Call::Write(_)
+        | Call::Swap(..)
+        | Call::Take(_)
+        | Call::Drain(_)
+        | Call::TakeAny
+        | Call::Add(_) => false,
     }
 }
 

@@ -1,6 +1,8 @@
 //! Single-copy objects, and the effects of operations on them.
 
+use crate::elements::removed;
 use crate::operation::Operation;
+use crate::values::{key, of_key, shown};
 use crate::versions::{Content, Piece, Versions};
 use serde_json::Value;
 use std::collections::HashMap;
@@ -24,7 +26,7 @@ pub enum Model {
     Kv,
     /// `append` and `read` of a list
     Append,
-    /// `enqueue` and `dequeue`, first in, first out
+    /// `enqueue`, `dequeue`, and `drain` of all elements; first in, first out
     Queue,
     /// `add` to a set, and `read` of all its elements
     Set,
@@ -77,6 +79,10 @@ pub(super) enum Call {
     Add(i64),
     /// Removes the first element; `None` if the result is unknown.
     Take(Option<u32>),
+    /// Removes these elements one by one, and then finds the queue empty. The search takes each step on its own.
+    Drain(Arc<[u32]>),
+    /// A drain of unknown outcome, which removes any number of elements. [`Objects::step`] removes one.
+    TakeAny,
 }
 
 impl Call {
@@ -197,7 +203,7 @@ impl Objects {
             ("write", _) if is_register => Call::Write(self.value(input)),
             ("cas", Model::CasRegister | Model::StrictCasRegister) => {
                 let Some([from, to]) = input.as_array().map(Vec::as_slice) else {
-                    return Err(format!("a cas needs two values, not {input}"));
+                    return Err(format!("a cas needs two values, not {}", shown(input)));
                 };
                 let did = output.as_ref().map(|_| true).or(is_refused.then_some(false));
                 Call::Swap(self.value(from), self.value(to), did)
@@ -228,6 +234,10 @@ impl Objects {
                 number => Call::Add(number),
             },
             ("dequeue", Model::Queue) => Call::Take(output.as_ref().map(|value| self.value(value))),
+            ("drain", Model::Queue) if output.is_none() => Call::TakeAny,
+            ("drain", Model::Queue) => {
+                Call::Drain(removed(operation).iter().map(|value| self.value(value)).collect())
+            }
             _ => return Err(format!("the model has no operation {f:?}")),
         };
         Ok(Some(act))
@@ -282,8 +292,19 @@ impl Objects {
                 let taken = taken.then(first.content());
                 is_first.then(|| self.state(State::Versions { all, taken }))
             }
+            (_, Call::TakeAny) => self.after(state, &Call::Take(None)),
             _ => None,
         }
+    }
+
+    /// Whether a queue has no elements.
+    pub(super) fn is_empty(&self, state: u32) -> bool {
+        matches!(self.states[state as usize], State::Versions { all, taken } if self.grown.content(all) == taken)
+    }
+
+    /// The state of a queue without its first element, if that is `value`.
+    pub(super) fn without_first(&mut self, state: u32, value: u32) -> Option<u32> {
+        self.after(state, &Call::Take(Some(value))).filter(|after| *after != state)
     }
 
     /// The state of an object whose content is overwritten before any read.
@@ -324,7 +345,7 @@ impl Objects {
 
     /// The text of the value with this number.
     pub(super) fn value_in_words(&self, number: u32) -> String {
-        self.values[number as usize].to_string()
+        shown(&self.values[number as usize])
     }
 
     /// The text of a state.
@@ -345,7 +366,7 @@ impl Objects {
                 });
                 let words: Vec<_> = words.collect();
                 if model == Model::Kv {
-                    format!("{:?}", words.concat())
+                    shown(&of_key(&words.concat()))
                 } else {
                     format!("[{}]", words.join(", "))
                 }
@@ -354,15 +375,15 @@ impl Objects {
     }
 }
 
-/// Converts a value to a text. Null equals the empty text.
+/// The text of a string, or a text that identifies another value. Null equals the empty text.
 fn text(value: &Value) -> Arc<str> {
     match value {
         Value::String(text) => text.as_str().into(),
         Value::Null => "".into(),
-        other => other.to_string().into(),
+        other => key(other.clone()).into(),
     }
 }
 
 fn whole(number: &Value) -> Result<i64, String> {
-    number.as_i64().ok_or_else(|| format!("a counter needs whole numbers, not {number}"))
+    number.as_i64().ok_or_else(|| format!("a counter needs whole numbers, not {}", shown(number)))
 }

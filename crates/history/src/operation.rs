@@ -1,6 +1,7 @@
 //! An operation: a call with its outcome.
 
 use crate::error::Problem;
+use crate::values::shown;
 use highwater_base::sort;
 use serde_json::Value;
 use std::collections::HashMap;
@@ -41,6 +42,9 @@ pub(super) enum Phase {
 }
 
 /// An operation of a client.
+///
+/// Its values are equal if they are equal in the history. So values that JSON lacks, such as the keywords and sets of
+/// EDN, have a private encoding in strings and keys that begin with U+0000.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Operation {
     /// The client process.
@@ -178,6 +182,7 @@ fn end(mut operation: Operation, phase: Phase, number: usize, value: Value) -> E
 /// The error for a return whose key differs from that of its call.
 pub(super) fn other_key(operation: &Operation, called: &Value, returned: &Value) -> String {
     let Operation { f, lines: (line, _), .. } = operation;
+    let (called, returned) = (shown(called), shown(returned));
     format!(
         "{f} returns for key {returned}, but line {line} calls it for key {called}; a call and its return need the \
          same key"

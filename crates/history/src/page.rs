@@ -2,6 +2,7 @@
 
 use crate::operation::Operation;
 use crate::report::{KeyReport, Report, shortened};
+use crate::values::shown;
 use crate::verdict::Verdict;
 use highwater_base::page::{document, escaped};
 use highwater_base::sort;
@@ -123,7 +124,7 @@ fn table(number: usize, around: &[Shown<'_>]) -> String {
 impl Operation {
     /// Formats an operation, such as `write(3)` or `read() = 3`.
     fn in_short(&self) -> String {
-        let short = |value: &Value| shortened(&value.to_string());
+        let short = |value: &Value| shortened(&shown(value));
         let input = if self.input.is_null() { String::new() } else { short(&self.input) };
         match (&self.output, self.is_refused) {
             (_, true) => format!("{}({input}) failed", self.f),

@@ -4,12 +4,11 @@ use crate::edn::{self, Invalid};
 use crate::error::HistoryError;
 use crate::error::Problem;
 use crate::event::Fields;
-use crate::keywords::Keywords;
 use crate::operation::Workload;
 use crate::operation::{Ended, Pairs};
 use crate::{canonical, lines};
 use highwater_base::{input, memory};
-use serde_json::{Map, Value};
+use serde_json::Map;
 use std::io::ErrorKind;
 use std::path::Path;
 
@@ -73,7 +72,6 @@ fn each_of_text(
     take: &mut dyn FnMut(Ended) -> Result<(), Stop>,
 ) -> Result<(), Stop> {
     let mut pairs = Pairs::new(workload);
-    let mut keywords = Keywords::default();
     let mut next_check = text.len().saturating_sub(UNCHECKED);
     let mut add = |fields: Option<Fields>, left: usize| {
         if left < next_check {
@@ -84,8 +82,7 @@ fn each_of_text(
                 memory::available().map_or(MEMORY_STEP, |it| MEMORY_STEP.min(it / GROWTH_MAX));
             next_check = left.saturating_sub(step as usize);
         }
-        let event =
-            fields.map(|fields| fields.event(workload, &mut keywords)).transpose()?.flatten();
+        let event = fields.map(|fields| fields.event(workload)).transpose()?.flatten();
         let operation = event.map(|event| pairs.add(event)).transpose()?.flatten();
         operation.map_or(Ok(()), &mut *take)
     };
@@ -153,9 +150,11 @@ impl Form {
         let Some(object) = rest.strip_prefix('{') else {
             return if rest.starts_with('#') && rest.contains('{') { Self::Edn } else { Self::Log };
         };
-        // In JSON, a quoted name is followed by a colon. EDN can have quoted names too.
+        // In JSON, a quoted name is followed by a colon. In EDN, that colon would begin a keyword.
         let name = object.trim_start().strip_prefix('"').and_then(|name| name.split_once('"'));
-        let is_json = name.is_some_and(|(_, rest)| rest.trim_start().starts_with(':'));
+        let value = name.and_then(|(_, rest)| rest.trim_start().strip_prefix(':'));
+        let word = value.and_then(|it| it.split(|it: char| !it.is_alphabetic()).next());
+        let is_json = matches!(word, Some("" | "true" | "false" | "null"));
         if is_json { Self::Json } else { Self::Edn }
     }
 }
@@ -200,7 +199,6 @@ fn of_json(text: &str, add: &mut Add<'_>) -> Result<(), Stop> {
             line: place.line,
             has_tuple: false,
             is_whole: true,
-            names: Vec::new(),
             equal: canonical::of_json,
         };
         add(Some(fields), place.rest.len())?;
@@ -211,29 +209,17 @@ fn of_json(text: &str, add: &mut Add<'_>) -> Result<(), Stop> {
 fn of_edn(text: &str, add: &mut Add<'_>) -> Result<(), Stop> {
     let mut place = Cursor::start(text);
     loop {
-        place.go_to(place.rest.trim_start_matches(is_between));
-        if place.rest.starts_with(';') {
-            place.go_to(&place.rest[place.rest.find('\n').unwrap_or(place.rest.len())..]);
-            continue;
-        }
-        let edn::Read { value, has_tuple, names, in_value, rest, .. } = match edn::read(place.rest)
-        {
-            Ok(Some(read)) => read,
+        let edn::Event { fields, has_tuple, start, rest } = match edn::next_event(place.rest) {
+            Ok(Some(event)) => event,
             Ok(None) => return Ok(()),
             Err(Invalid { left, reason }) => {
                 place.go_to(&place.rest[place.rest.len() - left..]);
                 return Err((place.line, format!("invalid EDN: {reason}")).into());
             }
         };
-        let Value::Object(fields) = value else {
-            let reason = format!("{value} is not an operation: expected a map");
-            return Err((place.line, reason).into());
-        };
-        let names = names[in_value].to_vec();
-        add(
-            Some(Fields { fields, line: place.line, has_tuple, is_whole: true, names, equal: Ok }),
-            place.rest.len(),
-        )?;
+        place.go_to(start);
+        let fields = Fields { fields, line: place.line, has_tuple, is_whole: true, equal: Ok };
+        add(Some(fields), start.len())?;
         place.go_to(rest);
     }
 }

@@ -2,6 +2,7 @@
 
 use crate::object::Model;
 use crate::operation::Operation;
+use crate::values::{plain, shown};
 use crate::verdict::Verdict;
 use highwater_base::account::{Evidence, by_cause};
 use highwater_base::text::{counted, printable};
@@ -84,8 +85,8 @@ impl Report {
                     let operation = json!({
                         "process": operation.process,
                         "f": operation.f,
-                        "input": operation.input,
-                        "output": operation.output,
+                        "input": plain(&operation.input),
+                        "output": operation.output.as_ref().map(plain),
                         "called_in_line": operation.lines.0,
                         "returned_in_line": operation.lines.1,
                     });
@@ -123,10 +124,10 @@ pub(super) fn shortened(text: &str) -> String {
 impl Operation {
     pub(super) fn in_words(&self) -> String {
         let Self { process, f, input, output, lines: (called, returned), is_refused, .. } = self;
-        let input = if input.is_null() { String::new() } else { shortened(&input.to_string()) };
+        let input = if input.is_null() { String::new() } else { shortened(&shown(input)) };
         let became = match (output, is_refused) {
             (_, true) => "failed".to_owned(),
-            (Some(output), _) => format!("returned {}", shortened(&output.to_string())),
+            (Some(output), _) => format!("returned {}", shortened(&shown(output))),
             (None, _) => "never returned".to_owned(),
         };
         printable(&format!(

@@ -3,6 +3,7 @@
 use super::order::reads;
 use super::transaction::{Fate, List, Transactions};
 use crate::report::shortened;
+use crate::values::shown;
 use highwater_base::account::Account;
 
 /// The account of all lists. Only a level that respects real time (`is_strict`) obliges a read to return an append.
@@ -36,8 +37,7 @@ pub(super) fn of(transactions: &Transactions, is_strict: bool) -> Account {
                 Some(writer) if writer.returned < called && !is_in_last[value] => account.lost += 1,
                 Some(_) if is_seen[value] => account.seen += 1,
                 Some(writer) => account.skip_one(why, || {
-                    let (value, line) =
-                        (shortened(&list.values[value].to_string()), writer.lines.1);
+                    let (value, line) = (shortened(&shown(&list.values[value])), writer.lines.1);
                     format!("{value} in list {} (line {line})", list.name)
                 }),
                 None => {}

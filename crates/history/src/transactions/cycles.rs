@@ -7,6 +7,7 @@ use super::order::Orders;
 use super::report::{Examples, Found};
 use super::transaction::{Fate, Step, Transactions};
 use crate::object::Table;
+use crate::values::shown;
 use highwater_base::graph::{path_to, strong_components};
 use std::collections::VecDeque;
 
@@ -233,10 +234,7 @@ fn show(transactions: &Transactions, cycle: &[Edge], examples: &mut Examples<'_>
             let (list, value) = list.map_or_else(Default::default, |list| {
                 (
                     list.name.to_string(),
-                    list.values
-                        .get(hop.value as usize)
-                        .map(ToString::to_string)
-                        .unwrap_or_default(),
+                    list.values.get(hop.value as usize).map(shown).unwrap_or_default(),
                 )
             });
             match hop.why {

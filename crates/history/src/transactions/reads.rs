@@ -4,6 +4,7 @@ use super::anomaly::Anomaly;
 use super::order::Orders;
 use super::report::{Examples, Found};
 use super::transaction::{Append, Fate, List, Step, Transaction, Transactions};
+use crate::values::shown;
 use std::collections::HashMap;
 
 /// All anomalies that need no cycle, each kind once with an example.
@@ -103,7 +104,7 @@ impl<'t> Reader<'t> {
         let known = self.lists.get(&list);
         let of_list: &List = &self.transactions.lists[list as usize];
         let name = &of_list.name;
-        let spelled = |value: u32| &of_list.values[value as usize];
+        let spelled = |value: u32| shown(&of_list.values[value as usize]);
         let me = self.number;
         for &value in values {
             let Some(append) = of_list.appends[value as usize] else {

@@ -4,6 +4,7 @@ use super::anomaly::{Anomaly, Isolation};
 use super::order::reads;
 use super::transaction::{Step, Transaction, Transactions};
 use crate::report::shortened;
+use crate::values::shown;
 use highwater_base::account::Evidence;
 use highwater_base::text::printable;
 use serde_json::{Value, json};
@@ -163,11 +164,11 @@ fn in_words(transaction: &Transaction, transactions: &Transactions) -> String {
     let steps = transaction.steps.iter().map(|step| match step {
         Step::Append { list, value } => {
             let list = &transactions.lists[*list as usize];
-            format!("append {} to {}", list.values[*value as usize], list.name)
+            format!("append {} to {}", shown(&list.values[*value as usize]), list.name)
         }
         Step::Read { list, values } => {
             let list = &transactions.lists[*list as usize];
-            let values = values.iter().map(|value| list.values[*value as usize].to_string());
+            let values = values.iter().map(|value| shown(&list.values[*value as usize]));
             format!("read {} [{}]", list.name, values.collect::<Vec<_>>().join(","))
         }
     });

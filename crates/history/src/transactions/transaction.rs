@@ -4,6 +4,7 @@ use crate::error::Problem;
 use crate::evidence::unsupported;
 use crate::object::Table;
 use crate::operation::Operation;
+use crate::values::{self, plain, shown};
 use serde_json::Value;
 
 /// The outcome of a transaction.
@@ -85,7 +86,7 @@ impl Transactions {
         };
         let steps = steps.as_array().ok_or_else(|| {
             let expected = "expected a transaction such as [[:append x 1] [:r y nil]]";
-            (line, format!("{f} has the value {steps}: {expected}"))
+            (line, format!("{f} has the value {}: {expected}", shown(steps)))
         })?;
         // An empty call leaves the steps to its return.
         if let Some(asked) = input.as_array().filter(|asked| !asked.is_empty())
@@ -116,20 +117,21 @@ impl Transactions {
         let (kind, name, value) = match step.as_array().map(Vec::as_slice) {
             Some([kind, name, value]) => (kind, name, value),
             // A read that has no result needs no nil.
-            Some([kind, name]) if kind == "r" && fate != Fate::Committed => {
+            Some([kind, name]) if values::name(kind) == Some("r") && fate != Fate::Committed => {
                 (kind, name, &Value::Null)
             }
             _ => {
+                let step = shown(step);
                 return Err(format!("{step} is neither [:append list value] nor [:r list values]"));
             }
         };
         let next = self.lists.len() as u32;
         let list = *self.numbers.entry(name.clone()).or_insert(next);
         if list == next {
-            self.lists.push(List { name: name.clone(), ..List::default() });
+            self.lists.push(List { name: plain(name), ..List::default() });
         }
         let known = &mut self.lists[list as usize];
-        match kind.as_str() {
+        match values::name(kind) {
             Some("append") => {
                 let value = known.number(value);
                 let append = &mut known.appends[value as usize];
@@ -138,7 +140,7 @@ impl Transactions {
                     let before = before.map_or("this transaction".to_owned(), |it| {
                         format!("the transaction of line {}", it.lines.0)
                     });
-                    let value = &known.values[value as usize];
+                    let (value, name) = (shown(&known.values[value as usize]), &known.name);
                     return Err(format!(
                         "{value} is appended to list {name}, as {before} did: values must be unique to determine the \
                          order of appends"
@@ -153,6 +155,7 @@ impl Transactions {
                     Value::Null => &[][..],
                     Value::Array(values) => values,
                     _ => {
+                        let (value, name) = (shown(value), &known.name);
                         return Err(format!(
                             "a read of list {name} returned {value}, which is not a list"
                         ));
@@ -163,7 +166,8 @@ impl Transactions {
             }
             Some("w") => Err(unsupported("rw-register")),
             _ => Err(format!(
-                "{step}: a transaction appends to lists and reads them ([:append list value], [:r list values])"
+                "{}: a transaction appends to lists and reads them ([:append list value], [:r list values])",
+                shown(step)
             )),
         }
     }
@@ -197,5 +201,5 @@ impl Transactions {
 }
 
 fn appends(steps: &[Value]) -> impl Iterator<Item = &Value> {
-    steps.iter().filter(|step| step[0] == "append")
+    steps.iter().filter(|step| values::name(&step[0]) == Some("append"))
 }

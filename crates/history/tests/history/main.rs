@@ -2,6 +2,9 @@
 
 mod brute_force;
 mod checked;
+mod drains;
+mod edn;
+mod equality;
 mod evidence;
 mod keys;
 mod lines;
@@ -10,5 +13,6 @@ mod objects;
 mod random_logs;
 mod random_objects;
 mod random_transactions;
+mod returns;
 mod transactions;
 mod values;

@@ -16,7 +16,7 @@ fn edn_values_are_read_everywhere() {
         ("##NaN", "##NaN"),
         ("#{1 2 #{}}", "#{#{} 2 1}"),
         ("#inst \"2020-01-01\"", "#inst\"2020-01-01\""),
-        ("{:a 1, :b [\\a \\newline]}", "{:b (\"a\" \"\\n\") :a 1}"),
+        ("{:a 1, :b [\\a \\newline]}", "{:b (\\u0061 \\u000A) :a 1}"),
         ("#object[a.B 0x1f \"x\"]", "#object [a.B 0x1f, \"x\"]"),
         ("\"\\u0041\\\"\"", "\"A\\\"\""),
         ("#_ gone ^{:meta 1} [1]", "; a comment\n [1]"),
@@ -86,8 +86,10 @@ fn json_values_are_compared_by_meaning() {
         assert_eq!(verdict(history(written, read)), "clean", "{written} {read}");
     }
     assert_eq!(verdict(history("[1,2]", "[2,1]")), "violated");
-    let large = refused(history("123456789012345678901234567890", "1"));
-    assert!(large.starts_with("1: ") && large.contains("write it as a string"), "{large}");
+    for number in ["123456789012345678901234567890", "-9223372036854775809"] {
+        let large = refused(history(number, "1"));
+        assert!(large.starts_with("1: ") && large.contains("write it as a string"), "{large}");
+    }
 }
 
 #[test]
@@ -108,7 +110,7 @@ fn damaged_edn_is_refused_with_its_line() {
     let call = "{:process 0, :type :invoke, :f :write, :value 1}\n";
     for (text, words) in [
         ("{:process 0", "} is missing at the end"),
-        ("{:process}", "\"process\" has no value in a map"),
+        ("{:process}", ":process has no value in a map"),
         ("{:process 0 :type ]}", "] closes nothing"),
         ("{:process \"0}", "a string has no closing quote"),
         ("{:process #}", "a tag is missing after #"),
@@ -129,9 +131,10 @@ fn damaged_edn_is_refused_with_its_line() {
 fn a_keyword_is_not_taken_for_a_string() {
     let history = |read| operation(0, "write", "[:a]", "nil") + &operation(0, "read", "nil", read);
     assert_eq!(verdict(history("[:a]")), "clean");
-    assert!(refused(history("[\"a\"]")).starts_with("4: values have both the keyword :a"));
-    assert!(
-        refused("0 :invoke :write \"a\"\n0 :ok :write :a\n").starts_with("2: values have both")
+    assert_eq!(verdict(history("[\"a\"]")), "violated");
+    assert_eq!(
+        verdict("0 :invoke :write :a\n0 :ok :write\n0 :invoke :read\n0 :ok :read \"a\""),
+        "violated"
     );
     assert_eq!(verdict(history("[:a]").replace("[:a]", "\"write\"")), "clean");
 }

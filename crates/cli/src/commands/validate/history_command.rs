@@ -26,7 +26,7 @@ enum Objects {
     Kv,
     /// `append` and `read` of a list
     Append,
-    /// `enqueue` and `dequeue`, first in, first out
+    /// `enqueue`, `dequeue`, and `drain` of all elements; first in, first out
     Queue,
     /// `add` an element to a set and `read` all elements
     Set,
