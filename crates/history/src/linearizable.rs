@@ -19,7 +19,7 @@ use crate::candidates::{Candidate, asked};
 use crate::configuration::{Configuration, Drained, MinimalSets};
 use crate::error::Problem;
 use crate::lookahead::Lookahead;
-use crate::object::{Call, Model, Objects};
+use crate::object::{Call, Model, NOTHING, Objects};
 use crate::operation::Operation;
 use crate::order::{Order, Orders};
 use crate::verdict::NO_MEMORY;
@@ -82,6 +82,7 @@ fn search_with(
     moments.sort_unstable();
     let initial = objects.initial(model, initial);
     let ahead = Lookahead::of(&asked);
+    let is_null_queued = asked.iter().any(|one| one.act == Call::Push(NOTHING));
     let mut decision = Decision {
         now: 0,
         objects,
@@ -90,6 +91,7 @@ fn search_with(
         open: BTreeSet::new(),
         unknown: Vec::new(),
         ahead,
+        is_null_queued,
         tried: 0,
         limits,
         go_on,
@@ -145,6 +147,8 @@ struct Decision<'h, 'g> {
     /// Operations that were called and never return, in the order of their calls.
     unknown: Vec<usize>,
     ahead: Option<Lookahead>,
+    /// Whether null is enqueued, so that a dequeue of null need not mean an empty queue.
+    is_null_queued: bool,
     /// Number of configurations tried.
     tried: usize,
     limits: Limits,
@@ -240,10 +244,10 @@ impl Decision<'_, '_> {
 
     /// Applies all open reads that can return the current content.
     fn with_open_reads(&mut self, mut one: Configuration) -> Configuration {
-        let Self { objects, asked, open, orders, .. } = self;
+        let Self { objects, asked, open, orders, is_null_queued, .. } = self;
         for place in open.iter() {
             let Candidate { act, number, slot, .. } = &asked[*place];
-            if act.is_read_only()
+            if act.is_read_only(*is_null_queued)
                 && !one.done.contains(*slot)
                 && objects.step(one.state, *number, act).is_some()
             {

@@ -86,9 +86,12 @@ pub(super) enum Call {
 }
 
 impl Call {
-    /// Whether the operation never changes a state.
-    pub(super) const fn is_read_only(&self) -> bool {
-        matches!(self, Self::Find(_) | Self::Swap(_, _, Some(false)) | Self::Take(Some(NOTHING)))
+    /// Whether the operation never changes a state. A dequeue that returns null does if null can be in the queue.
+    pub(super) const fn is_read_only(&self, is_null_queued: bool) -> bool {
+        match self {
+            Self::Take(Some(NOTHING)) => !is_null_queued,
+            _ => matches!(self, Self::Find(_) | Self::Swap(_, _, Some(false))),
+        }
     }
 }
 
@@ -114,7 +117,7 @@ pub(super) struct Objects {
 }
 
 /// The number of null.
-const NOTHING: u32 = 0;
+pub(super) const NOTHING: u32 = 0;
 
 impl Objects {
     pub(super) fn new() -> Self {

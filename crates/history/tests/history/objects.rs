@@ -148,3 +148,14 @@ fn sums_beyond_64_bits_do_not_overflow() {
         assert!(text.contains(&format!("the state after them: {sum}\n")), "{text}");
     }
 }
+
+#[test]
+fn a_queue_can_hold_nil() {
+    let enqueues = operation(0, "enqueue", "nil", "nil") + &operation(0, "enqueue", "1", "1");
+    for (results, expected) in [(&["nil", "1"][..], "clean"), (&["nil", "nil", "1"], "VIOLATED")] {
+        let dequeues: String =
+            results.iter().map(|it| operation(1, "dequeue", "nil", it)).collect();
+        let text = decide(Model::Queue, &(enqueues.clone() + &dequeues));
+        assert!(text.starts_with(expected), "{text}");
+    }
+}
