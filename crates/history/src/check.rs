@@ -182,7 +182,7 @@ fn decide_all(
 ) -> Result<(Report, Option<Account>), Problem> {
     let Question { model, initial, limits, .. } = question;
     operations.iter().try_for_each(|operation| check_shape(operation, *model))?;
-    arguments::prepare(&mut operations, *model);
+    arguments::prepare(&mut operations, *model)?;
     if !operations.iter().all(|one| one.key == operations[0].key) {
         sort::by_key(&mut operations, |one| one.key.to_string());
     }

@@ -1,4 +1,4 @@
-//! The value of a write comes from its return, if that has one.
+//! The value of a write comes from its return, if its call has none.
 
 use crate::checked::{answer, operation, verdict};
 use highwater_history::{Model, Question};
@@ -19,9 +19,9 @@ fn verdict_of(model: Model, history: &str) -> &'static str {
 }
 
 #[test]
-fn the_return_of_a_write_overrides_its_call() {
+fn the_return_of_a_write_fills_in_its_call() {
     for (model, write, read, result) in MODELS {
-        for called in ["nil", "4"] {
+        for called in ["nil", "5"] {
             for (found, expected) in [("5", "clean"), ("4", "violated")] {
                 let history = operation(0, write, called, "5")
                     + &operation(1, read, "nil", &result.replace('_', found));
@@ -31,10 +31,24 @@ fn the_return_of_a_write_overrides_its_call() {
     }
     let lost = operation(0, "write", "nil", "5") + &operation(1, "read", "nil", "nil");
     assert_eq!(verdict(lost), "violated");
-    for (called, returned) in [("false", "true"), ("nil", "true"), ("nil", ":ok")] {
+    for (called, returned) in [("nil", "true"), ("nil", ":ok")] {
         let history =
             operation(0, "write", called, returned) + &operation(1, "read", "nil", returned);
         assert_eq!(verdict(history), "clean");
+    }
+}
+
+#[test]
+fn a_return_that_contradicts_its_call_is_refused() {
+    let all = MODELS.map(|(model, write, ..)| (model, write, "4", "5"));
+    let others = [
+        (Model::Register, "write", "false", "true"),
+        (Model::CasRegister, "cas", "[1 3]", "[1 2]"),
+    ];
+    for (model, write, called, returned) in all.into_iter().chain(others) {
+        let history = operation(0, write, called, returned);
+        let error = answer(history.as_bytes(), &Question::new(model)).unwrap_err();
+        assert!(error.line == 2 && error.reason.contains("but was called with"), "{error}");
     }
 }
 
@@ -64,9 +78,7 @@ fn a_mere_acknowledgement_keeps_the_value_of_the_call() {
 
 #[test]
 fn a_cas_takes_a_pair_from_its_return() {
-    for (called, returned) in
-        [("nil", "[1 2]"), ("[1 3]", "[1 2]"), ("[1 2]", "nil"), ("[1 2]", "2")]
-    {
+    for (called, returned) in [("nil", "[1 2]"), ("[1 2]", "nil"), ("[1 2]", "2")] {
         for (found, expected) in [("2", "clean"), ("3", "violated")] {
             let history = operation(0, "write", "1", "1")
                 + &operation(0, "cas", called, returned)
@@ -77,7 +89,7 @@ fn a_cas_takes_a_pair_from_its_return() {
 }
 
 #[test]
-fn the_return_overrides_the_call_for_each_key() {
+fn the_return_fills_in_the_call_for_each_key() {
     for tag in ["", "#jepsen.independent/tuple "] {
         let pair = |value| format!("{tag}[:x {value}]");
         for (called, returned) in [("nil", "5"), ("5", "nil")] {
