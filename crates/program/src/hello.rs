@@ -29,6 +29,9 @@ pub(crate) struct Hello {
     pub omits_zero_epoch: bool,
     #[serde(default)]
     pub seeds: u32,
+    /// Whether a start has `restarts`. A program must ask for that, because it may refuse an unknown field.
+    #[serde(default)]
+    pub counts_restarts: bool,
     /// Values of parameters, of which each run of a search has one entry.
     #[serde(default)]
     pub draws: Vec<serde_json::Map<String, Json>>,

@@ -57,6 +57,8 @@ struct Step {
     circumstances: (Option<u64>, u8, u8),
     /// An incarnation number for an instance that restarts with an empty disk.
     new_disk: Option<u64>,
+    /// In a start, the number of the node's earlier starts, if the program asks for it.
+    restarts: u16,
     /// Whether it is a start in a run that ends under load.
     load: bool,
     wants_state: bool,
@@ -103,6 +105,7 @@ impl fmt::Display for Step {
             ("choice", choice.into()),
             ("failing", failing.into()),
             ("new_disk", self.new_disk.unwrap_or(0)),
+            ("restarts", self.restarts.into()),
             ("load", self.load.into()),
         ] {
             if number > 0 {
@@ -172,6 +175,7 @@ impl Remote {
         let step = Step {
             new_disk: Hosted::restart(io)
                 .filter(|_| !hello.reports_state && Hosted::disk(io).is_none()),
+            restarts: if is_start { Hosted::restarts(io) } else { 0 },
             load: is_start && Hosted::ends_under_load(io),
             wants_state: *form == Form::InstanceWithState
                 || has_instance && hello.reports_state && Hosted::is_told(io),
@@ -378,6 +382,11 @@ impl Node for Remote {
 
     fn clock_drift(_config: &Config) -> Option<u8> {
         program().hello.clock_drift
+    }
+
+    fn counts_restarts() -> bool {
+        // The count would tell equal states apart.
+        program().hello.counts_restarts && !program().hello.reports_state
     }
 
     fn summary(&self) -> Option<String> {

@@ -180,6 +180,12 @@ pub trait Node: Sized + 'static {
         None
     }
 
+    /// Whether nodes in another process ask for [`Hosted::restarts`](crate::Hosted::restarts).
+    #[doc(hidden)]
+    fn counts_restarts() -> bool {
+        false
+    }
+
     /// The text that pictures show for the node, beside its log or in place of its `Debug` text.
     fn summary(&self) -> Option<String> {
         None

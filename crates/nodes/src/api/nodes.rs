@@ -162,6 +162,7 @@ impl<N: Node> Nodes<N> {
             fewest: None,
             seed: 0,
             seeds: if replica.is_replayed { u32::MAX } else { 0 },
+            counts_restarts: N::counts_restarts(),
             lengths: N::LENGTHS,
             is_hosted: false,
             declared: &crate::process::declarations::NOT_HOSTED,

@@ -105,8 +105,9 @@ impl<N: Node> Model for Nodes<N> {
         let stress = Stress::parameter(&self.setup);
         let revision = self.setup.has_writes.then(Revision::parameter);
         let fencing = self.setup.declares_fencing.map(|_| EpochAccess::parameter());
+        let restarts = N::counts_restarts().then(crate::Hosted::restarts_parameter);
         let usual = Self::parameters().into_iter().map(scoped);
-        usual.chain(stress).chain(revision).chain(fencing).collect()
+        usual.chain(stress).chain(revision).chain(fencing).chain(restarts).collect()
     }
 
     fn fix_parameters(&mut self, fixed: Fixed) {

@@ -6,7 +6,7 @@ use crate::process::declarations::{Draw, Hosted};
 use crate::world::World;
 use crate::world::setup::Role;
 use crate::{Fault, Io, Node, Nodes};
-use highwater_engine::model::Model;
+use highwater_engine::model::{Model, Parameter, Scope};
 use highwater_invariants::PropertyId;
 
 impl Hosted {
@@ -70,6 +70,26 @@ impl Hosted {
     /// message.
     pub fn restart<N: Node>(io: &Io<'_, N>) -> Option<u64> {
         io.context.effects.is_restart.then(|| io.context.shared.wire.next_id().0 + 1)
+    }
+
+    /// Counts a start of the node, and returns the number of its earlier ones; 0 if this run does not count them.
+    #[doc(hidden)]
+    pub fn restarts<N: Node>(io: &mut Io<'_, N>) -> u16 {
+        if io.context.setup.counts_restarts { io.nonce() } else { 0 }
+    }
+
+    /// Programs derive random numbers from that count. A run that was saved without it needs the numbers that it had.
+    pub(crate) fn restarts_parameter<N: Node>() -> Parameter<Nodes<N>> {
+        let parameter = Parameter::new(
+            "counts_restarts",
+            "Whether a restarted node gets new random numbers",
+            |model: &Nodes<N>| model.setup.counts_restarts.into(),
+            |model, value| {
+                model.setup.counts_restarts = value.as_bool().ok_or("give true or false")?;
+                Ok(())
+            },
+        );
+        parameter.of(Scope::Files).formerly(false).quiet()
     }
 
     /// Whether this run ends with steady writes, or with a case of [`Nodes::responsive`].

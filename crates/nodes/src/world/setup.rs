@@ -113,6 +113,8 @@ pub(crate) struct Setup {
     pub seed: u32,
     /// Number of seeds that a search draws from; 0 if the nodes take none.
     pub seeds: u32,
+    /// Whether nodes in another process learn how often they have restarted.
+    pub counts_restarts: bool,
     /// The number of steps in a run of `search`.
     pub lengths: RangeInclusive<u32>,
     /// Whether the nodes run in another process.
