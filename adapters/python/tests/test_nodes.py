@@ -22,6 +22,21 @@ def test_instances_may_hold_anything(search):
     search(0, body, "reports_state=False, seeds=100")
 
 
+def test_a_restart_changes_the_seed(search):
+    body = """
+        def start(self, disk):
+            self.seeds = [*(disk or ()), self.seed]
+            self.save(self.seeds)
+            self.set_timer("tick", 1)
+        def tick(self):
+            assert self.seed == self.seeds[-1] and self.seed % 3 == self.seeds[0] % 3
+            assert len(set(self.seeds)) == len(self.seeds) < MOST
+    """
+    search(0, body.replace("MOST", "100"), "reports_state=False, seeds=3")
+    # The search does restart the node.
+    search(1, body.replace("MOST", "2"), "reports_state=False, seeds=3")
+
+
 def test_no_timer_fires_early_by_the_clock(search):
     body = """
         def start(self, disk):

@@ -221,7 +221,11 @@ class Node:
 
     @Given
     def seed(self) -> int:
-        """A seed for random numbers under `serve(..., seeds=N)`, or else 0."""
+        """A seed for random numbers under `serve(..., seeds=N)`, or else 0.
+
+        It grows by N at each restart, so that the numbers do not repeat. `seed % N` is the same
+        for all nodes of a run, so mix in `id` if their numbers must differ.
+        """
         return int(self._highwater.request.get("seed", 0))
 
     @Given

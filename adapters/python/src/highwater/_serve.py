@@ -154,6 +154,8 @@ def serve(
         "epoch": epoch,
         "calls": CALLS,
     }
+    if seeds:
+        hello["counts_restarts"] = True
     if recovery_budget:
         hello["recovery_budget"] = recovery_budget
     if longest_timeout is not None:
