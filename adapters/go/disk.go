@@ -17,8 +17,8 @@ func (io *IO) Disk() File { return File{io: io} }
 // File returns one of [Model.Files].
 func (io *IO) File(name string) File { return File{io, name} }
 
-// Save replaces the content with its argument's JSON. The write survives a crash, but
-// is sure to survive a power loss only after [File.Sync]. A failure acts as [IO.Stop].
+// Save replaces the content with its argument, which is encoded like [Message.Body]. The write survives
+// a crash, but is sure to survive a power loss only after [File.Sync]. A failure acts as [IO.Stop].
 func (f File) Save(content any) { _ = f.use("save", &content, false) }
 
 // Sync makes all writes so far durable. A failure acts as [IO.Stop].
@@ -35,11 +35,15 @@ func (f File) use(operation string, content *any, checked bool) error {
 	if step.stopped {
 		return ErrDisk
 	}
-	f.io.emit(operation, struct {
+	var saved any
+	if content != nil {
+		saved = *content
+	}
+	f.io.emitWhole(operation, struct {
 		Disk    *any   `json:"disk,omitempty"`
 		File    string `json:"file,omitempty"`
 		Checked bool   `json:"checked,omitempty"`
-	}{content, f.name, checked})
+	}{content, f.name, checked}, "the saved value", saved)
 	if step.Failing--; step.Failing != 0 {
 		return nil
 	}

@@ -40,10 +40,15 @@ func panicPlace() string {
 			strings.HasPrefix(frame.Function, own) {
 			continue
 		}
-		if folder, err := os.Getwd(); err == nil {
-			frame.File = strings.TrimPrefix(frame.File, filepath.ToSlash(folder)+"/")
-		}
-		return fmt.Sprintf("%s:%d", frame.File, frame.Line)
+		return fmt.Sprintf("%s:%d", relative(frame.File), frame.Line)
 	}
 	return ""
+}
+
+// relative removes the current folder from the start of a path.
+func relative(file string) string {
+	if folder, err := os.Getwd(); err == nil {
+		return strings.TrimPrefix(file, filepath.ToSlash(folder)+"/")
+	}
+	return file
 }

@@ -17,7 +17,7 @@ const protocol = "highwater-node/1"
 type request struct {
 	Op, Name, Kind, Scratch   string
 	Level                     string
-	Instance, Seed            uint64
+	Instance, Seed, Restarts  uint64
 	ID, From, Peer            ID
 	Nodes                     int
 	Read                      Read
@@ -34,9 +34,10 @@ type circumstances struct {
 
 // host holds the nodes of many runs.
 type host struct {
-	model     Model
-	scratch   string
-	instances map[uint64]*instance
+	model      Model
+	scratch    string
+	instances  map[uint64]*instance
+	goroutines *goroutineWatch
 }
 
 // instance is a node from its start to its crash.
@@ -51,6 +52,8 @@ func (h *host) answer(r *request) (line []byte) {
 		if cause := recover(); cause != nil {
 			line = failure(cause)
 		}
+		// No step answers for the goroutines of a panic, or of another request.
+		h.goroutines.outliving()
 	}()
 	switch r.Op {
 	case "hello":
@@ -59,24 +62,52 @@ func (h *host) answer(r *request) (line []byte) {
 	case "option":
 		return h.checkOption(r)
 	case "tear":
-		return encode(object{"disks": orEmpty(h.model.Tear(Data(r.Before), Data(r.Disk)))})
+		return damaged("the result of Model.Tear", h.model.Tear(Data(r.Before), Data(r.Disk)))
 	case "corrupt":
-		return encode(object{"disks": orEmpty(h.model.Corrupt(Data(r.Disk)))})
+		return damaged("the result of Model.Corrupt", h.model.Corrupt(Data(r.Disk)))
 	case "forget":
 		h.forget(r.Instance)
 		return nil
 	case "start":
-		hash := fnv.New64a()
-		fmt.Fprintf(hash, "%d %d %s", r.Seed, r.ID, r.Disk)
-		random := rand.New(rand.NewPCG(r.Seed, hash.Sum64()))
-		h.instances[r.Instance] = &instance{io: IO{id: r.ID, nodes: r.Nodes, config: r.Config, random: random, host: h}}
+		h.instances[r.Instance] = &instance{io: IO{id: r.ID, nodes: r.Nodes, config: r.Config, random: r.random(), host: h}}
 	}
 	target := h.instances[r.Instance]
 	if target == nil {
 		panic(usageError(fmt.Sprintf("%s: there is no instance %d", r.Op, r.Instance)))
 	}
 	target.run(r, &h.model)
-	return target.reply(&h.model)
+	effects := len(target.io.step.effects)
+	line = target.reply(&h.model)
+	if place := h.goroutines.outliving(); place != "" {
+		return outlived(relative(place)+": a goroutine that starts here", r, target.node)
+	}
+	if len(target.io.step.effects) != effects {
+		return outlived("a goroutine that uses IO", r, target.node)
+	}
+	return line
+}
+
+func outlived(goroutine string, r *request, node Node) []byte {
+	return encode(object{"error": fmt.Sprintf("%s outlives the step %q of %T, so Highwater cannot simulate it; "+
+		"wait for it in that step, or do its work in a timer of IO.SetTimer", goroutine, r.Op, node)})
+}
+
+// random returns the generator for a start. Saved findings depend on its numbers.
+func (r *request) random() *rand.Rand {
+	hash := fnv.New64a()
+	fmt.Fprintf(hash, "%d %d %s", r.Seed, r.ID, r.Disk)
+	if r.Restarts > 0 {
+		fmt.Fprintf(hash, " restart %d", r.Restarts)
+	}
+	return rand.New(rand.NewPCG(r.Seed, hash.Sum64()))
+}
+
+func damaged(what string, disks []any) []byte {
+	line, flaw := encodeWhole(object{"disks": orEmpty(disks)}, what, disks)
+	if flaw != "" {
+		return encode(object{"error": flaw})
+	}
+	return line
 }
 
 func hello(model Model) []byte {
@@ -91,8 +122,9 @@ func hello(model Model) []byte {
 		Protocol string `json:"protocol"`
 		Model
 		OmitsZeroEpoch bool   `json:"omits_zero_epoch"`
+		CountsRestarts bool   `json:"counts_restarts"`
 		Calls          object `json:"calls"`
-	}{protocol, model, true, object{
+	}{protocol, model, true, true, object{
 		"except":     `Except: map[string]string{"NAME": reason}`,
 		"no_log":     "View{Log: nil}",
 		"recovering": "View.Recovering",

@@ -22,13 +22,20 @@ type stepState struct {
 	circumstances
 	effects []byte
 	stopped bool
-	flaw    string // describes the first number that is out of bounds
+	flaw    string // describes the first argument that Highwater cannot take
 }
 
 type object = map[string]any
 
 func (io *IO) emit(name string, argument any) {
 	io.step.effects = fmt.Appendf(io.step.effects, `{"%s":%s},`, name, encode(argument))
+}
+
+// emitWhole is emit for an argument that holds a value of the user's.
+func (io *IO) emitWhole(name string, argument any, what string, value any) {
+	data, flaw := encodeWhole(argument, what, value)
+	io.noteFlaw(flaw)
+	io.step.effects = fmt.Appendf(io.step.effects, `{"%s":%s},`, name, data)
 }
 
 // ID returns the ID of this node.
@@ -70,7 +77,7 @@ func setting[T any](io *IO, kind, name string) T {
 	return value
 }
 
-// Rand returns random numbers that depend on the run's seed, the node, and its disk at the start.
+// Rand returns random numbers that depend on the run's seed and the node, and differ after each restart.
 func (io *IO) Rand() *rand.Rand { return io.random }
 
 // Choose returns a number from 0 to n-1 that Highwater picks. It needs [Role.Chooses].
@@ -99,7 +106,8 @@ func (io *IO) ScratchDir() string { return io.host.scratch }
 // Message is an outgoing message. Only Kind is required.
 type Message struct {
 	Kind string `json:"kind"`
-	// Body is encoded by encoding/json, so only exported fields arrive.
+	// Body is encoded by encoding/json. Data that it would lose, such as an unexported
+	// field that is not zero, is an error. Tag a field `json:"-"` if it may be lost.
 	Body any `json:"body,omitempty"`
 	// Epoch is the sender's epoch, or 0 for none. From a node in epoch 0, it means that epoch
 	// once a message of this kind has arrived with a later one.
@@ -118,11 +126,11 @@ func (io *IO) send(to ID, message Message, epochs *wireEpochs) {
 	}
 	io.noteFlaw(outside(epochBounds, "Message.Epoch", message.Epoch))
 	io.noteFlaw(epochs.flaw())
-	io.emit("send", struct {
+	io.emitWhole("send", struct {
 		To ID `json:"to"`
 		Message
 		Epochs *wireEpochs `json:"epochs,omitempty"`
-	}{to, message, epochs})
+	}{to, message, epochs}, "the message's body", message.Body)
 }
 
 // Broadcast sends a message to all [IO.Peers].

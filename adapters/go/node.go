@@ -1,9 +1,6 @@
 package highwater
 
-import (
-	"encoding/json"
-	"fmt"
-)
+import "encoding/json"
 
 // ID identifies a node. Replicas count from 1.
 type ID = uint64
@@ -48,21 +45,6 @@ type LocalReader interface{ LocalRead(io *IO, read Read) }
 // Actor is a node with [Role.Actions]. Only [Action.WithPeer] gives peer a meaning.
 type Actor interface {
 	Act(io *IO, action string, peer ID)
-}
-
-// Data is the JSON of a message's body or of a disk.
-type Data []byte
-
-// Decode unmarshals the data, and reports whether there was any.
-// It panics if the data does not fit the target.
-func (d Data) Decode(target any) bool {
-	if len(d) == 0 || string(d) == "null" {
-		return false
-	}
-	if err := json.Unmarshal(d, target); err != nil {
-		panic(fmt.Errorf("cannot decode %s: %w", d, err))
-	}
-	return true
 }
 
 func encode(value any) []byte {

@@ -44,7 +44,7 @@ func ServeStreams(model Model, input io.Reader, output io.Writer) error {
 	if model.Replica.Start == nil || model.Controller != nil && model.Controller.Start == nil {
 		return errors.New("each Role of the Model needs a Start")
 	}
-	h := &host{model: model, instances: map[uint64]*instance{}}
+	h := &host{model: model, instances: map[uint64]*instance{}, goroutines: newGoroutineWatch()}
 	reader, writer := bufio.NewReaderSize(input, 1<<16), bufio.NewWriterSize(output, 1<<16)
 	for {
 		// Lines that came together are answered in one write.

@@ -96,6 +96,18 @@ func TestStep(t *testing.T) {
 	}
 }
 
+func TestOnlyARestartChangesRandomNumbers(t *testing.T) {
+	var drawn []uint64
+	model := (&probe{receive: func(io *hw.IO) { drawn = append(drawn, io.Rand().Uint64()) }}).model()
+	expect(t, model, `"counts_restarts":true`, `{"op":"hello"}`)
+	for _, restarts := range []int{0, 1, 2, 1} {
+		expect(t, model, `{"effects":[]}`, fmt.Sprintf(`{"op":"start","id":1,"restarts":%d}`, restarts), receive)
+	}
+	if drawn[0] == drawn[1] || drawn[0] == drawn[2] || drawn[1] == drawn[2] || drawn[1] != drawn[3] {
+		t.Errorf("got %v, want only the second and the last to be equal", drawn)
+	}
+}
+
 func TestPanicNamesTheUsersLine(t *testing.T) {
 	_, _, line, _ := runtime.Caller(0)
 	for i, run := range []func(*hw.IO){
