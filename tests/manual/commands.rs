@@ -199,6 +199,11 @@ const YOUR_CLUSTER: &[(Ends, &str)] = &[
 ];
 
 const RISK: &[(Ends, &str)] = &[
+    (Excerpt(3), "highwater risk corpus/described/*s.txt --topic orders --require lag+crash"),
+    (
+        Excerpt(0),
+        "highwater risk corpus/described/*s.txt --topic orders --require lag+crash --accept-loss forgotten-expansion",
+    ),
     (
         Excerpt(1),
         "highwater risk corpus/described/*s.txt --require rack-power-loss --require any --require-writes any",

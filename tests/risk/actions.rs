@@ -11,7 +11,7 @@ fn a_usual_cluster_is_told_so() {
     let text = folder.topic(USUAL, IN_SYNC).run("risk t features.txt", 0);
     assert!(
         text.contains("All partitions are as safe as the usual")
-            && text.contains("needs 3 failures"),
+            && text.contains("needs 2 failures (3 without the known losses"),
         "{text}"
     );
     assert!(

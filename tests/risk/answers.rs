@@ -37,7 +37,7 @@ fn groups_have_their_smallest_losses_and_remedies() {
         remedies(orders, "lag+crash+power-loss"),
         ["min.insync.replicas=3", "flush.messages=1"]
     );
-    assert_eq!(orders["survives_failures"], 2);
+    assert_eq!(orders["survives_failures"], 1);
     assert_eq!(sets(&orders["outages"]), ["unreachable", "all-power-loss", "lag+lag"]);
 
     let events = group(&report, "events-0");
@@ -53,29 +53,12 @@ fn groups_have_their_smallest_losses_and_remedies() {
 }
 
 #[test]
-fn every_format_says_that_answers_assume_timely_metadata() {
-    let folder = Folder::new();
-    let options = "--replication-factor 3 --min-insync-replicas 2 --require lag+crash";
-    let text = folder.run(&format!("risk {options} --html page.html"), 0);
-    assert!(text.starts_with("MET"), "{text}");
-    let line =
-        "assume timely metadata: see docs/reference/kafka.md#a-lost-record-with-safe-settings";
-    for output in [text, folder.read("page.html"), folder.risk(options, 0)["limits"].to_string()] {
-        assert!(output.contains(line), "{output}");
-    }
-    assert!(
-        include_str!("../../docs/reference/kafka.md")
-            .contains("## A lost record with safe settings")
-    );
-}
-
-#[test]
 fn a_replica_that_is_out_counts_as_failed() {
     let report = Folder::new().risk(DEGRADED, 0);
     assert_eq!(sets(&group(&report, "events-1")["losses"]), ["power-loss", "disk-loss"]);
     let orders = group(&report, "orders-1");
     assert_eq!(texts(&orders["partitions"]), ["orders-0", "orders-1"]);
-    assert_eq!(orders["survives_failures"], 1);
+    assert_eq!(orders["survives_failures"], 0);
     assert_eq!(sets(&orders["outages"]), ["lag"]);
 }
 
@@ -261,9 +244,10 @@ fn a_stop_names_the_quorum_and_waiting_partitions() {
 #[test]
 fn an_unreachable_leader_is_one_failure() {
     let folder = Folder::new();
-    folder.topic("", IN_SYNC).risk("t features.txt --require any+any", 1);
-    folder.risk("t features.txt --require disk-loss+disk-loss", 0);
-    folder.topic("min.insync.replicas=2", IN_SYNC).risk("t features.txt --require any+any", 0);
+    let require = "t features.txt --accept-loss forgotten-expansion,leader-again --require";
+    folder.topic("", IN_SYNC).risk(&format!("{require} any+any"), 1);
+    folder.risk(&format!("{require} disk-loss+disk-loss"), 0);
+    folder.topic("min.insync.replicas=2", IN_SYNC).risk(&format!("{require} any+any"), 0);
     let text = folder.run("risk t features.txt --require-writes any", 1);
     assert!(
         text.contains(
@@ -281,10 +265,10 @@ fn an_unreachable_leader_is_one_failure() {
 #[test]
 fn eligible_replicas_that_run_have_not_crashed() {
     let folder = Folder::new();
-    folder
-        .topic("min.insync.replicas=2", "1,2,3 Isr: 1 Elr: 2,3")
-        .risk("t endpoints.txt --require any", 0);
-    folder.risk("t --require any", 1);
+    let require = "--require any --accept-loss forgotten-expansion,raised-minimum";
+    folder.topic("min.insync.replicas=2", "1,2,3 Isr: 1 Elr: 2,3");
+    folder.risk(&format!("t endpoints.txt {require}"), 0);
+    folder.risk(&format!("t {require}"), 1);
 }
 
 #[test]

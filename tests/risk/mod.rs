@@ -5,6 +5,7 @@ mod answers;
 mod comfort;
 mod harmless;
 mod inputs;
+mod known_losses;
 mod message_orders;
 mod plans;
 mod precedence;

@@ -109,7 +109,8 @@ fn kraft_elects_uncleanly_only_from_3_9() {
         let feature = format!(
             "Feature: metadata.version SupportedMaxVersion: {installed}-IV0 FinalizedVersionLevel: 3.8-IV0 Epoch: 9"
         );
-        folder.write("f", feature).risk("t f --require lag+stop", does.into());
+        folder.write("f", feature);
+        folder.risk("t f --require lag+stop --accept-loss forgotten-expansion", does.into());
         folder.risk("t f --require-writes lag+stop", (!does).into());
     }
 }

@@ -1,12 +1,13 @@
 //! The options of `risk`, and its steps.
 
-use crate::analysis::{FAILURES_MAX, Failure, Failures, Harm, SUMMARIZED};
+use crate::analysis::{FAILURES_MAX, Failure, Failures, Harm, KNOWN_LOSSES, SUMMARIZED};
 use crate::cluster::{Cluster, Given};
 use crate::input::Facts;
 use crate::output::{self, Output};
 use crate::progress::Progress;
 use crate::report::{Group, Report, effort};
 use crate::requirement::{Answers, Requirement};
+use clap::builder::PossibleValuesParser;
 use clap::{Args, value_parser};
 use highwater_base::sort;
 use highwater_base::text::printable;
@@ -23,12 +24,13 @@ its followers cannot reach, and `any` is any of these. Of several brokers at onc
 rack-cut-off, rack-power-loss, all-power-loss. Join failures with +.
 
 Exit code 0 for a report, 1 if --stop is not safe or a requirement is not met, 2 for bad input, 3 if --stop or a
-requirement could not be checked.
+requirement could not be checked, or a known loss of Kafka leaves it undecided.
 
 Examples:
   kafka-topics.sh --bootstrap-server B --describe | highwater risk -
   highwater risk topics.txt endpoints.txt features.txt server.properties --acks all
-  highwater risk topics.txt endpoints.txt --require rack-power-loss --require any+any
+  highwater risk topics.txt endpoints.txt --require rack-power-loss --require any
+  highwater risk topics.txt --require any+any --accept-loss forgotten-expansion,leader-again
   highwater risk topics.txt quorum.txt --stop 2 --exempt 'scratch-*'
   highwater risk --replication-factor 3 --min-insync-replicas 2")]
 pub struct Risk {
@@ -47,6 +49,11 @@ pub struct Risk {
     /// Fail unless writes continue during these failures
     #[arg(long, value_name = "FAILURES", value_delimiter = ',')]
     require_writes: Vec<Failures>,
+
+    /// Accept the risk of these known losses of Kafka, and leave them out of all answers
+    #[arg(long, value_name = "NAMES", value_delimiter = ',',
+        value_parser = PossibleValuesParser::new(KNOWN_LOSSES.map(|it| it.name)))]
+    accept_loss: Vec<String>,
 
     /// Explore up to N failures [default: 4; 3 from five replicas, 2 from seven]
     #[arg(long, value_name = "N", value_parser = value_parser!(u8).range(1..=i64::from(FAILURES_MAX)))]
@@ -89,6 +96,7 @@ impl Command for Risk {
             cluster.require_racks("a requirement on racks")?;
         }
         cluster.requirements.all = requirements;
+        cluster.accepted.clone_from(&self.accept_loss);
         thread_pool(self.threads)?.install(|| self.answer(&cluster, &cluster.requirements.all))
     }
 }

@@ -1,6 +1,8 @@
 //! The partitions in groups that behave alike.
 
-use crate::analysis::{Analysis, CutSet, Failures, Harm, Remedy, SUMMARIZED, Situation};
+use crate::analysis::{
+    Analysis, CutSet, Failures, Harm, Remedy, SUMMARIZED, Situation, names_within,
+};
 use crate::cluster::{Cluster, Partition};
 use crate::progress::Progress;
 use highwater_base::{parallel, sort};
@@ -28,6 +30,12 @@ pub(crate) struct Group<'c> {
     remedies: [Vec<Vec<Remedy>>; 2],
 }
 
+/// A partition, and the known losses that can hit it.
+pub(crate) struct Exposed<'c> {
+    pub(crate) partition: &'c Partition,
+    pub(crate) losses: BTreeSet<&'static str>,
+}
+
 /// The default number of failures to explore. The states grow about tenfold with each replica.
 const fn usual_bound(settings: Settings) -> u8 {
     match settings.replication_factor {
@@ -52,8 +60,8 @@ impl<'c> Report<'c> {
         progress: &Progress,
     ) -> Result<Self, String> {
         let usual = Settings { min_insync_replicas: 2, acks: Acks::All, ..cluster.settings };
-        let usual =
-            Analysis::of(&Situation::healthy(usual), SUMMARIZED).expect("it is the initial state");
+        let usual = Analysis::of(&Situation::healthy(usual), SUMMARIZED, &cluster.accepted)
+            .expect("it is the initial state");
         let mut report = Self { cluster, groups: Vec::new(), usual, required };
         report.groups = report.grouped(cluster.partitions.iter().collect(), bound, progress)?;
         Ok(report)
@@ -96,7 +104,7 @@ impl<'c> Report<'c> {
             let partitions: Vec<&'c Partition> = alike[number].clone();
             let situation = &partitions[0].situation;
             let bound = bound.unwrap_or(usual_bound(situation.settings)).max(self.required);
-            let analysis = Analysis::of(situation, bound).ok_or_else(|| {
+            let analysis = Analysis::of(situation, bound, &self.cluster.accepted).ok_or_else(|| {
                 let name = partitions[0].name();
                 format!(
                     "the model cannot reach the described state of {name}; describe the topic again"
@@ -143,7 +151,7 @@ impl<'c> Report<'c> {
         self.groups.iter_mut().zip(found).for_each(|(group, found)| group.remedies = found);
     }
 
-    /// The partitions that these failures can harm, the worst first.
+    /// The partitions that these failures can harm in the model, the worst first.
     pub(crate) fn harmed(
         &self,
         harm: Harm,
@@ -151,6 +159,15 @@ impl<'c> Report<'c> {
     ) -> impl Iterator<Item = &'c Partition> {
         let groups = self.groups.iter().filter(move |group| group.analysis.suffers(harm, failures));
         groups.flat_map(|group| &group.partitions).copied()
+    }
+
+    /// The partitions that these failures can harm only by known losses, each with their names.
+    pub(crate) fn exposed(&self, failures: Failures) -> impl Iterator<Item = Exposed<'c>> {
+        self.groups.iter().flat_map(move |group| {
+            let losses = group.analysis.known_losses(failures);
+            let partitions = if losses.is_empty() { &[][..] } else { &group.partitions };
+            partitions.iter().map(move |&partition| Exposed { partition, losses: losses.clone() })
+        })
     }
 
     /// The partitions that are worse off than usual.
@@ -186,6 +203,17 @@ impl<'c> Group<'c> {
             .zip(self.remedies[harm as usize].iter().map(Vec::as_slice))
     }
 
+    /// The known losses that these failures suffice for in some partition, despite a remedy.
+    pub(crate) fn left_by(
+        &self,
+        remedy: &Remedy,
+        failures: Failures,
+        cluster: &Cluster,
+    ) -> BTreeSet<&'static str> {
+        let of_partition = |it: &&Partition| remedy.exposures(&it.situation, &cluster.accepted);
+        names_within(self.partitions.iter().flat_map(of_partition), failures)
+    }
+
     fn behaviour(&self) -> impl Ord + use<> {
         let sets = |harm| {
             self.analysis.cut_sets(harm).iter().map(|cut_set| cut_set.failures).collect::<Vec<_>>()
@@ -201,6 +229,7 @@ impl<'c> Group<'c> {
             (settings, for_writes, observed.leader.is_some(), shape(settings.replicas()), racks),
             (*has_racks, *spare, self.example().loses_member()),
             [Harm::Loss, Harm::Outage].map(sets),
+            self.analysis.exposures.clone(),
         )
     }
 
@@ -215,7 +244,7 @@ impl<'c> Group<'c> {
             self.is_usual,
             !self.example().loses_member(),
             !is_harmed,
-            analysis.survives(),
+            analysis.survives_in_model(),
             loss.is_none(),
             losses,
             outage,

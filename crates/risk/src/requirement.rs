@@ -1,8 +1,9 @@
 //! The answers to `--stop`, `--require` and `--require-writes`.
 
+use crate::actions::Obstacle;
 use crate::analysis::{Change, Failures, Harm, Remedy, Situation, USUAL_REPLICAS};
 use crate::cluster::{Cluster, Partition};
-use crate::report::Report;
+use crate::report::{Exposed, Report};
 use highwater_base::parallel;
 use highwater_kafka::apache::{Acks, REPLICAS_MAX};
 use std::collections::BTreeMap;
@@ -15,7 +16,7 @@ pub(crate) struct Requirement {
     pub(crate) harm: Harm,
 }
 
-/// The operator's requirements, and which of them each situation meets.
+/// The operator's requirements, and which of them each situation meets in the model.
 #[derive(Default)]
 pub(crate) struct Requirements {
     pub(crate) all: Vec<Requirement>,
@@ -23,10 +24,10 @@ pub(crate) struct Requirements {
 }
 
 impl Cluster {
-    /// Whether a partition meets some requirement that it would not meet after a remedy.
-    pub(crate) fn breaks_requirement(&self, partition: &Partition, remedy: &Remedy) -> bool {
+    /// The obstacle to a remedy after which a partition would fare worse with some requirement.
+    pub(crate) fn conflict(&self, partition: &Partition, remedy: &Remedy) -> Option<Obstacle> {
         let mut known = self.requirements.known.lock().unwrap_or_else(PoisonError::into_inner);
-        self.requirements.all.iter().enumerate().any(|(number, &Requirement { failures, harm })| {
+        let conflict = |(number, &Requirement { failures, harm })| {
             let mut is_met = |situation| {
                 *known.entry((number, situation)).or_insert_with_key(|(_, it)| {
                     Remedy::default()
@@ -41,9 +42,30 @@ impl Cluster {
             {
                 remedy.0.extend([Change::AcksAll, Change::CleanElections]);
             }
-            is_met(partition.situation.clone())
-                && !is_met(self.changed(partition, &remedy, self.targets.iter()))
-        })
+            if !is_met(partition.situation.clone()) {
+                return None;
+            }
+            let after = self.changed(partition, &remedy, self.targets.iter());
+            let is_exposed = |it| self.known_needs(it, harm).any(|it| it.is_within(failures));
+            let exposes = is_exposed(&after) && !is_exposed(&partition.situation);
+            if is_met(after.clone()) {
+                exposes.then_some(Obstacle::AllowsKnownLoss)
+            } else {
+                Some(Obstacle::BreaksRequirement)
+            }
+        };
+        self.requirements.all.iter().enumerate().filter_map(conflict).min()
+    }
+
+    /// The sets of failures by which known losses do this harm.
+    fn known_needs(
+        &self,
+        situation: &Situation,
+        harm: Harm,
+    ) -> impl Iterator<Item = Failures> + use<> {
+        let exposures =
+            (harm == Harm::Loss).then(|| Remedy::default().exposures(situation, &self.accepted));
+        exposures.into_iter().flatten().map(|it| it.failures)
     }
 }
 
@@ -51,6 +73,8 @@ pub(crate) struct Answer<'c> {
     pub(crate) requirement: Requirement,
     /// The worst first.
     pub(crate) failing: Vec<&'c Partition>,
+    /// The other partitions that known losses can hit. They leave the answer undecided.
+    pub(crate) exposed: Vec<Exposed<'c>>,
     pub(crate) loses_quorum: bool,
     /// The partitions that go on taking writes with `acks=1`, while their consumers get none of them.
     pub(crate) stalled: Vec<&'c Partition>,
@@ -75,6 +99,11 @@ impl<'c> Answer<'c> {
         Self {
             requirement,
             failing: report.harmed(harm, failures).collect(),
+            exposed: if harm == Harm::Loss {
+                report.exposed(failures).collect()
+            } else {
+                Vec::new()
+            },
             loses_quorum: quorum == Ok(true),
             stalled: if harm == Harm::Outage { stalled(report, failures) } else { Vec::new() },
             unknown: cluster.unknown.or(quorum.err()),
@@ -101,7 +130,8 @@ pub(crate) fn are_met<'a>(
     answers: impl IntoIterator<Item = &'a Answer<'a>> + Clone,
 ) -> Option<bool> {
     let fails = answers.clone().into_iter().any(|it| it.loses_quorum || !it.failing.is_empty());
-    (fails || answers.into_iter().all(|it| it.unknown.is_none())).then_some(!fails)
+    let is_certain = |it: &Answer<'_>| it.unknown.is_none() && it.exposed.is_empty();
+    (fails || answers.into_iter().all(is_certain)).then_some(!fails)
 }
 
 impl<'c> Answers<'c> {
@@ -109,6 +139,7 @@ impl<'c> Answers<'c> {
         let of_stop = |harm| {
             let mut answer = Answer::new(report, Requirement { failures: Failures::NONE, harm });
             answer.failing.retain(|it| it.loses_member());
+            answer.exposed.retain(|it| it.partition.loses_member());
             answer.stalled.retain(|it| it.loses_member());
             answer
         };
@@ -142,15 +173,14 @@ fn nearest(report: &Report<'_>, Requirement { failures, harm }: Requirement) -> 
             .clamp(USUAL_REPLICAS, REPLICAS_MAX);
         let remedy =
             Remedy::strongest(&partition.situation, (partition.spare, count), harm, failures);
-        Remedy::default().leaves(
-            &cluster.changed(partition, &remedy, cluster.brokers.keys()),
-            harm,
-            failures,
-        )
+        let changed = cluster.changed(partition, &remedy, cluster.brokers.keys());
+        let cut_sets = Remedy::default().leaves(&changed, harm, failures).into_iter().flatten();
+        cut_sets
+            .map(|it| it.failures)
+            .chain(cluster.known_needs(&changed, harm))
+            .collect::<Vec<_>>()
     });
-    let can_be_met = |&set: &Failures| {
-        !left.iter().flatten().flatten().any(|cut_set| cut_set.failures.is_within(set))
-    };
+    let can_be_met = |&set: &Failures| !left.iter().flatten().any(|it| it.is_within(set));
     // A lost quorum is no matter of settings, and the verdict names it.
     let keeps_quorum =
         |&set: &Failures| harm == Harm::Loss || report.cluster.loses_quorum(set) != Ok(true);

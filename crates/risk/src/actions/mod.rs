@@ -202,11 +202,9 @@ impl<'p> Plan<'p, '_> {
         let words = format!(
             "Set acks=all in the producers of {topics}: any change of a leader can lose records. {condition}"
         );
-        let obstacle = Obstacle::BreaksRequirement;
-        let breaks = partitions
-            .iter()
-            .any(|it| self.cluster.breaks_requirement(it, &Remedy(vec![Change::AcksAll])));
-        let words = if breaks { format!("{words} {}", obstacle.advice()) } else { words };
+        let remedy = Remedy(vec![Change::AcksAll]);
+        let obstacle = partitions.iter().filter_map(|it| self.cluster.conflict(it, &remedy)).min();
+        let words = obstacle.map(|it| format!("{words} {}", it.advice())).unwrap_or(words);
         self.actions.push(Action::without_commands(words, false));
     }
 

@@ -25,6 +25,8 @@ pub(crate) enum Obstacle {
     UnknownBrokers,
     DifferingBrokers,
     BreaksRequirement,
+    /// A requirement that is met would be undecided, because of a known loss.
+    AllowsKnownLoss,
 }
 
 impl Obstacle {
@@ -36,6 +38,7 @@ impl Obstacle {
             Self::UnknownMinimum | Self::DifferingMinimums => "look up the present value first",
             Self::MinimumOfBrokers => "first set the topic's min.insync.replicas",
             Self::BreaksRequirement => "BREAKS A REQUIREMENT",
+            Self::AllowsKnownLoss => "leaves a requirement undecided",
             Self::Moving => "after the running reassignment",
             Self::OutOfSync | Self::ClearsEligible => "once all replicas are in sync",
             Self::RemovedEligible => "once no removed replica is eligible",
@@ -73,6 +76,9 @@ impl Obstacle {
             }
             Self::BreaksRequirement => {
                 "First add replicas or racks, such as four replicas in two racks: now it would break a requirement."
+            }
+            Self::AllowsKnownLoss => {
+                "A known loss of Kafka would then leave a requirement undecided: first accept it with --accept-loss."
             }
             Self::Moving => "Wait until the running reassignment has ended.",
             Self::OutOfSync => "Wait until all replicas are in sync, and no stop is planned.",
@@ -132,14 +138,15 @@ impl Obstacle {
         let saves_records = remedy.0 == [Change::CleanElections]
             && topic.iter().any(|it| it.situation.awaits_unclean_election());
         let breaks = || {
-            !saves_records && topic.iter().any(|it| cluster.breaks_requirement(it, &changes(it)))
+            let checked = topic.iter().filter(|_| !saves_records);
+            checked.filter_map(|it| cluster.conflict(it, &changes(it))).min()
         };
         let [lowest, highest] =
             [first.situation.settings, first.situation.for_writes].map(|it| it.min_insync_replicas);
         let of_change = |&change: &Change| match change {
             Change::MinInsyncReplicas(count) | Change::LowerMinInsyncReplicas(count) => {
                 let goes_both_ways = lowest < count && count < highest;
-                let is_moving = topic.iter().any(|it| it.adding.is_some());
+                let is_moving = topic.iter().any(|it| it.is_moving);
                 // Below the new minimum, a partition still needs them.
                 let needs_eligible = |it: &Partition| {
                     it.situation.members() < count.min(it.situation.for_writes.min_isr())
@@ -192,7 +199,7 @@ impl Obstacle {
             .filter_map(harm)
             .chain(remedy.0.iter().filter_map(of_change))
             .min()
-            .or_else(|| breaks().then_some(Self::BreaksRequirement))
+            .or_else(breaks)
     }
 }
 

@@ -37,7 +37,7 @@ pub(super) fn repairs(cluster: &Cluster) -> Vec<Action> {
     .map(|ids| (!ids.is_empty()).then_some(ids));
     let lacks = |ids: &BTreeSet<u32>, is_meant: &dyn Fn(&Partition) -> bool| {
         let mut meant = cluster.partitions.iter().filter(|it| is_meant(it));
-        meant.any(|it| it.ids(it.missing()).iter().any(|id| ids.contains(id)))
+        meant.any(|it| it.ids(it.situation.missing()).iter().any(|id| ids.contains(id)))
     };
     let is_out = |it: &Partition| !it.situation.serves_consumers(it.situation.members());
     all.extend(down.map(|ids| {
@@ -54,7 +54,7 @@ pub(super) fn repairs(cluster: &Cluster) -> Vec<Action> {
         }
         (words, lacks(&ids, &is_out))
     }));
-    let added = cluster.partitions.iter().flat_map(|it| it.ids(it.adding.unwrap_or_default()));
+    let added = cluster.partitions.iter().flat_map(|it| it.ids(it.situation.observed.adding));
     let dead: BTreeSet<_> = added.filter(|id| cluster.down.contains(id)).collect();
     if !dead.is_empty() {
         let unsafe_ones = cluster.partitions.iter().filter(|it| it.is_unsafe_to_cancel());

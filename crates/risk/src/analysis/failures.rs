@@ -66,6 +66,11 @@ impl Failure {
         }
     }
 
+    /// The set of so many failures of this kind.
+    pub(crate) fn times(self, count: u8) -> Failures {
+        std::iter::repeat_n(self, count.into()).collect()
+    }
+
     pub(crate) const fn is_of_rack(self) -> bool {
         matches!(self, Self::RackCutOff | Self::RackPowerLoss)
     }

@@ -27,6 +27,10 @@ pub(crate) struct Observed {
     /// The replicas outside the ISR whose brokers are known to run, and those that are known to be down.
     pub(crate) up: Replicas,
     pub(crate) down: Replicas,
+    /// The replicas that a running reassignment adds.
+    pub(crate) adding: Replicas,
+    /// Whether a broker that is no longer a replica is eligible.
+    pub(crate) has_removed_eligible: bool,
 }
 
 impl Observed {
@@ -39,6 +43,8 @@ impl Observed {
             last_leader: None,
             up: none,
             down: none,
+            adding: none,
+            has_removed_eligible: false,
         }
     }
 }
@@ -64,6 +70,12 @@ impl Situation {
 
     pub(crate) fn is_degraded(&self) -> bool {
         self.observed.leader.is_none() || self.observed.isr != self.settings.replicas()
+    }
+
+    /// The replicas that lack in the ISR; all, if there is no leader.
+    pub(crate) fn missing(&self) -> Replicas {
+        let Observed { leader, isr, .. } = self.observed;
+        self.settings.replicas().minus(leader.map_or(Replicas::NONE, |_| isr))
     }
 
     /// Whether the first replica that returns becomes leader, whatever it lacks.
@@ -116,7 +128,7 @@ impl Situation {
     /// The tools do not say why a replica is out of sync, or when it left. So these are all the states with the observed
     /// leader, ISR and eligible replicas that lags and crashes lead to, before or after the record is written.
     pub(super) fn states(&self) -> Vec<Reached> {
-        let Observed { leader, isr, elr, last_leader, up, down } = self.observed;
+        let Observed { leader, isr, elr, last_leader, up, down, .. } = self.observed;
         let mut states = self.histories();
         states.retain(|(state, _)| state.leader() == leader);
         // A change of settings, or ZooKeeper, can leave details that the model never has.
@@ -145,7 +157,7 @@ impl Situation {
     fn histories(&self) -> Vec<Reached> {
         let Observed { leader, isr, elr, .. } = self.observed;
         let all = self.settings.replicas();
-        let out = if leader.is_some() { all.minus(isr) } else { all };
+        let out = self.missing();
         // The leader is the first replica that could be elected, so all before it were down once.
         let were_down = out.or(Replicas::first(leader.unwrap_or_default()));
         let mut steps = vec![Step::Write];

@@ -58,6 +58,8 @@ pub(crate) struct Cluster {
     /// Whether `__consumer_offsets` is described, as it is in a list of all topics.
     pub(crate) has_offsets_topic: bool,
     pub(crate) requirements: Requirements,
+    /// The known losses that the operator accepts.
+    pub(crate) accepted: Vec<String>,
     /// The reason why no stop can be called safe and no requirement met, if there is one.
     pub(crate) unknown: Option<&'static str>,
     /// The names of the files that were read.
@@ -77,8 +79,8 @@ pub(crate) struct Partition {
     pub(crate) has_minimum: bool,
     pub(crate) minimum_depends_on_place: bool,
     pub(crate) is_throttled: bool,
-    /// The replicas that a running reassignment adds; `None` if there is none.
-    pub(crate) adding: Option<Replicas>,
+    /// Whether it is being reassigned.
+    pub(crate) is_moving: bool,
     /// The eligible leader replicas that are no longer replicas, and so have deleted their logs.
     pub(crate) removed_eligible: Vec<u32>,
     pub(crate) situation: Situation,
@@ -109,24 +111,18 @@ impl Partition {
         replicas.iter().map(|at| self.brokers[usize::from(at)]).collect()
     }
 
-    /// The replicas that lack in its ISR; all, if it has no leader.
-    pub(crate) fn missing(&self) -> Replicas {
-        let Observed { leader, isr, .. } = self.situation.observed;
-        self.situation.settings.replicas().minus(leader.map_or(Replicas::NONE, |_| isr))
-    }
-
-    /// The brokers that a clean election can choose, while it has no leader.
+    /// The brokers that a clean election can choose, while it has no leader. An eligible replica that is being added
+    /// may have deleted its log (`moved-replica`), so it counts only if no other is eligible.
     pub(crate) fn awaited(&self) -> Vec<u32> {
-        let Observed { leader, isr, elr, last_leader, .. } = self.situation.observed;
-        let all = [isr.or(elr), last_leader.into_iter().collect()].into_iter();
+        let Observed { leader, isr, elr, last_leader, adding, .. } = self.situation.observed;
+        let all = [isr.or(elr.minus(adding)), elr, last_leader.into_iter().collect()].into_iter();
         let first = all.filter(|_| leader.is_none()).find(|it| !it.is_empty());
         self.ids(first.unwrap_or_default())
     }
 
     /// Whether cancelling its reassignment would remove a replica that then stays eligible.
     pub(crate) fn is_unsafe_to_cancel(&self) -> bool {
-        let (Observed { isr, elr, .. }, adding) =
-            (self.situation.observed, self.adding.unwrap_or_default());
+        let Observed { isr, elr, adding, .. } = self.situation.observed;
         !adding.and(isr.or(elr)).is_empty()
             && isr.minus(adding).len() < self.situation.for_writes.min_isr()
     }
@@ -194,7 +190,7 @@ impl Cluster {
     /// leader even a running broker cannot be in sync.
     pub(crate) fn out_of_sync(&self) -> BTreeSet<u32> {
         let out = self.partitions.iter().flat_map(|it| {
-            let mut ids = it.ids(it.missing().minus(it.adding.unwrap_or_default()));
+            let mut ids = it.ids(it.situation.missing().minus(it.situation.observed.adding));
             ids.retain(|id| it.situation.observed.leader.is_some() || !self.up.contains(id));
             ids
         });
@@ -273,6 +269,8 @@ impl Cluster {
         let [settings, for_writes] =
             settings.map(|it| Settings { replication_factor: line.replicas.len() as u8, ..it });
         let eligible = line.elr.as_deref().unwrap_or_default();
+        let removed_eligible: Vec<_> =
+            eligible.iter().copied().filter(|id| !line.replicas.contains(id)).collect();
         let last_known = these(&line.last_known_elr);
         let situation = Situation {
             settings,
@@ -285,6 +283,8 @@ impl Cluster {
                 last_leader: last_known.iter().next().filter(|_| last_known.len() == 1),
                 up: select(&|id| self.up.contains(id) && !line.isr.contains(id)),
                 down: select(&|id| self.down.contains(id)),
+                adding: these(line.adding.as_deref().unwrap_or_default()),
+                has_removed_eligible: !removed_eligible.is_empty(),
             },
             stopping: select(&|id| self.stopping.contains(id)),
         };
@@ -298,12 +298,8 @@ impl Cluster {
             has_minimum,
             minimum_depends_on_place,
             is_throttled: features.is_throttled,
-            adding: line.adding.as_deref().map(these),
-            removed_eligible: eligible
-                .iter()
-                .copied()
-                .filter(|id| !line.replicas.contains(id))
-                .collect(),
+            is_moving: line.adding.is_some(),
+            removed_eligible,
             situation,
             spare,
         });

@@ -3,7 +3,7 @@
 use crate::analysis::Harm;
 use crate::cluster::Cluster;
 use crate::output::scenarios::steps;
-use crate::output::{Details, Output, summary, words};
+use crate::output::{Details, Output, known, summary, words};
 use highwater_base::page::{document, escaped};
 
 pub(crate) fn html(Output { report, answers, actions, details }: &Output<'_>) -> String {
@@ -28,7 +28,7 @@ pub(crate) fn html(Output { report, answers, actions, details }: &Output<'_>) ->
     body += &section("Prices", words::prices(report.groups.iter()));
     let limits = [
         words::bounds(report),
-        words::TIMELY_METADATA.into(),
+        words::SCOPE.into(),
         format!("Not modelled: {}.", words::NOT_MODELLED),
     ];
     body += &section("Limits", cluster.notes.iter().cloned().chain(limits));
@@ -77,6 +77,7 @@ fn of_group(cluster: &Cluster, details: &Details<'_>) -> String {
             .iter()
             .map(|(cut_set, it)| row("no writes", cut_set, it)),
     );
+    rows.extend(known::of_group(group).map(|losses| row("known loss", &losses, "")));
     rows.extend(words::survives(group).map(|failures| row("survives", &failures, "")));
     let scripted = remedies.values().filter(|it| !it.commands.is_empty());
     let mut scripts: String = scripted.map(|it| with_script(&it.words, &it.commands)).collect();

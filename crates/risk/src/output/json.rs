@@ -1,10 +1,10 @@
 //! The report for programs.
 
 use crate::actions::Obstacle;
-use crate::analysis::{Change, CutSet, Failure, Failures, Harm, Remedy};
+use crate::analysis::{Change, CutSet, Exposure, Failure, Failures, Harm, Remedy};
 use crate::cluster::Partition;
 use crate::output::scenarios::{Saved, steps};
-use crate::output::{Details, Output, summary, words};
+use crate::output::{Details, Output, known, summary, words};
 use crate::report::Report;
 use crate::requirement::{Answer, are_met};
 use serde_json::{Value, json};
@@ -12,12 +12,20 @@ use serde_json::{Value, json};
 pub(crate) fn json(Output { report, answers, actions, details }: &Output<'_>) -> Value {
     let cluster = report.cluster;
     let named = |all: &[&Partition]| all.iter().map(|it| it.name()).collect::<Vec<_>>();
+    let known_losses = |answer: &Answer<'_>| {
+        let of_loss = |name| {
+            let hit = answer.exposed.iter().filter(|it| it.losses.contains(name));
+            json!({"name": name, "partitions": hit.map(|it| it.partition.name()).collect::<Vec<_>>()})
+        };
+        known::names(&answer.exposed).into_iter().map(of_loss).collect::<Vec<_>>()
+    };
     let requirement = |answer: &Answer<'_>| {
         json!({
             "failures": names(answer.requirement.failures),
             "of": if answer.requirement.harm == Harm::Outage { "writes" } else { "records" },
             "met": are_met([answer]),
             "failing": named(&answer.failing),
+            "known_losses": known_losses(answer),
             "stops_quorum": answer.loses_quorum,
             "stops_consumers": named(&answer.stalled),
             "nearest": answer.nearest.map(names),
@@ -28,6 +36,7 @@ pub(crate) fn json(Output { report, answers, actions, details }: &Output<'_>) ->
             "brokers": cluster.stopping,
             "safe": are_met(both),
             "loses_records": named(&records.failing),
+            "known_losses": known_losses(records),
             "stops_writes": named(&writes.failing),
             "stops_quorum": writes.loses_quorum,
             "stops_consumers": named(&writes.stalled),
@@ -37,7 +46,7 @@ pub(crate) fn json(Output { report, answers, actions, details }: &Output<'_>) ->
     let counts = |harm| {
         summary::counts(report, harm)
             .into_iter()
-            .map(|(name, _, it)| (name, it.len()))
+            .map(|it| (it.name, it.harmed.len()))
             .collect::<Value>()
     };
     let verdicts = summary::verdicts(cluster, answers).into_iter().map(|(_, words)| words);
@@ -59,9 +68,10 @@ pub(crate) fn json(Output { report, answers, actions, details }: &Output<'_>) ->
         "acks": cluster.settings.acks.name(),
         "assumed": assumptions.collect::<Vec<_>>(),
         "notes": cluster.notes,
-        "limits": [words::TIMELY_METADATA],
+        "limits": [words::SCOPE],
         "not_checked": cluster.too_large,
         "exempt": cluster.exempt,
+        "accepted_losses": cluster.accepted,
         "stop": stop,
         "requirements": answers.requirements.iter().map(requirement).collect::<Vec<_>>(),
         "groups": details.iter().map(|details| of_group(report, details)).collect::<Vec<_>>(),
@@ -98,15 +108,18 @@ fn of_group(report: &Report<'_>, Details { group, saved, remedies }: &Details<'_
             "remedies": remedies.iter().map(remedy).collect::<Vec<_>>(),
         })
     };
-    let loss = |(loss, saved): (_, &Saved)| {
+    let loss = |(loss, saved): ((&CutSet, &[Remedy]), &Saved)| {
         let mut json = cut_set(Harm::Loss, loss);
         json["scenario"] = saved.loss.to_string_lossy().into();
         for (number, file) in saved.remedies.iter().enumerate() {
             json["remedies"][number]["scenario"] =
                 file.as_ref().map(|file| file.to_string_lossy()).into();
+            let left = group.left_by(&loss.1[number], loss.0.failures, report.cluster);
+            json["remedies"][number]["known_losses"] = json!(left);
         }
         json
     };
+    let known_loss = |it: &Exposure| json!({"name": it.name, "failures": names(it.failures)});
     json!({
         "partitions": group.partitions.iter().map(|partition| partition.name()).collect::<Vec<_>>(),
         "example": {
@@ -125,6 +138,7 @@ fn of_group(report: &Report<'_>, Details { group, saved, remedies }: &Details<'_
         "failures_explored": analysis.bound,
         "survives_failures": analysis.survives(),
         "losses": group.remedied(Harm::Loss).zip(saved).map(loss).collect::<Vec<_>>(),
+        "known_losses": analysis.exposures.iter().map(known_loss).collect::<Vec<_>>(),
         "outages": group.remedied(Harm::Outage).map(|it| cut_set(Harm::Outage, it)).collect::<Vec<_>>(),
     })
 }

@@ -3,6 +3,7 @@
 mod folder;
 mod html;
 mod json;
+mod known;
 mod scenarios;
 mod summary;
 mod text;

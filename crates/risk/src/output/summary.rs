@@ -3,6 +3,7 @@
 use crate::analysis::Failure::{self, Any, DiskLoss, RackPowerLoss, Unreachable};
 use crate::analysis::{Failures, Harm, Situation};
 use crate::cluster::{Cluster, Partition, brokers_in_words, list, some_of, topics_of};
+use crate::output::known;
 use crate::report::Report;
 use crate::requirement::{Answer, Answers, are_met};
 use highwater_base::text::counted;
@@ -38,6 +39,11 @@ pub(super) fn verdicts(cluster: &Cluster, answers: &Answers<'_>) -> Vec<(bool, S
         }
         verdicts.push((is_good, words));
         verdicts.extend(stalls(answer));
+    }
+    verdicts.extend(known::advice(answers).into_iter().map(|line| (false, line)));
+    if !cluster.accepted.is_empty() {
+        let names = cluster.accepted.join(", ");
+        verdicts.push((true, format!("Accepted, and left out of all answers: {names}.")));
     }
     if answers.stop.as_ref().is_some_and(|it| are_met(it) == Some(true))
         && !cluster.has_offsets_topic
@@ -88,8 +94,11 @@ fn verdict(good: &str, subject: &str, answers: &[Answer<'_>]) -> (bool, String) 
         harms.extend(answer.loses_quorum.then(|| "stops the controllers' quorum".into()));
         harms.extend(named(&answer.failing).map(|names| format!("{some} {names}")));
     }
-    let (kept, why) =
-        (kept.join(" and "), answers.iter().find_map(|it| it.unknown).unwrap_or_default());
+    let exposed = || answers.iter().flat_map(|it| &it.exposed);
+    let known = named(&exposed().map(|it| it.partition).collect::<Vec<_>>())
+        .map(|names| format!("{} can hit {names}", known::in_words(known::names(exposed()))));
+    let why = answers.iter().find_map(|it| it.unknown).map(String::from).into_iter().chain(known);
+    let (kept, why) = (kept.join(" and "), why.collect::<Vec<_>>().join("; "));
     match are_met(answers) {
         Some(true) => (true, format!("{good}: {subject} {kept}.")),
         Some(false) => (false, format!("NOT {good}: {subject} {}.", harms.join(", and "))),
@@ -97,12 +106,18 @@ fn verdict(good: &str, subject: &str, answers: &[Answer<'_>]) -> (bool, String) 
     }
 }
 
-/// The partitions that some failures can harm, each after its name in JSON and its words. Failures that were not checked
-/// are left out.
-pub(super) fn counts<'c>(
-    report: &Report<'c>,
-    harm: Harm,
-) -> Vec<(&'static str, &'static str, Vec<&'c Partition>)> {
+/// The partitions that some failures can harm.
+pub(super) struct Count<'c> {
+    /// The key in JSON.
+    pub(super) name: &'static str,
+    words: &'static str,
+    pub(super) harmed: Vec<&'c Partition>,
+    /// The number of them that only known losses can hit.
+    exposed: usize,
+}
+
+/// Failures that were not checked are left out.
+pub(super) fn counts<'c>(report: &Report<'c>, harm: Harm) -> Vec<Count<'c>> {
     let all: &[(_, _, &[Failure])] = match harm {
         Harm::Loss => &[
             (NOW, "without a failure", &[]),
@@ -128,13 +143,17 @@ pub(super) fn counts<'c>(
     checked
         .map(|&(name, words, set)| {
             let failures = set.iter().copied().collect();
-            let harmed =
+            let mut harmed: Vec<_> =
                 if harm == Harm::Outage && report.cluster.loses_quorum(failures) == Ok(true) {
                     report.cluster.partitions.iter().collect()
                 } else {
                     report.harmed(harm, failures).collect()
                 };
-            (name, words, harmed)
+            let modelled = harmed.len();
+            if harm == Harm::Loss {
+                harmed.extend(report.exposed(failures).map(|it| it.partition));
+            }
+            Count { name, words, exposed: harmed.len() - modelled, harmed }
         })
         .collect()
 }
@@ -154,16 +173,18 @@ pub(super) fn lines(report: &Report<'_>) -> Vec<String> {
     };
     for (harm, verb) in [(Harm::Loss, "can lose records"), (Harm::Outage, "refuse writes")] {
         let mut counts = counts(report, harm);
-        counts.retain(|(name, _, harmed)| *name != NOW || !harmed.is_empty());
+        counts.retain(|it| it.name != NOW || !it.harmed.is_empty());
         // Only the mildest harmful failures name their topics, so that the line stays short.
-        let mildest = counts.iter().position(|(.., harmed)| !harmed.is_empty());
-        let words = |(at, (_, words, harmed)): (usize, &(_, _, Vec<&Partition>))| {
+        let mildest = counts.iter().position(|it| !it.harmed.is_empty());
+        let words = |(at, Count { words, harmed, exposed, .. }): (usize, &Count<'_>)| {
             let topics =
                 (Some(at) == mildest && !cluster.is_imagined).then(|| some_of(&topics_of(harmed)));
+            let known = (*exposed > 0).then(|| format!("{exposed} only by known losses"));
+            let notes = topics.into_iter().chain(known).reduce(|one, two| one + "; " + &two);
             format!(
                 "{} {words}{}",
                 harmed.len(),
-                topics.map_or(String::new(), |it| format!(" ({it})"))
+                notes.map_or(String::new(), |it| format!(" ({it})"))
             )
         };
         let counts: Vec<_> = counts.iter().enumerate().map(words).collect();
@@ -176,10 +197,15 @@ pub(super) fn lines(report: &Report<'_>) -> Vec<String> {
         1 => "1 partition is".into(),
         some => format!("{some} partitions are"),
     };
+    let [needed, modelled] = [report.usual.survives(), report.usual.survives_in_model()]
+        .map(|survived| survived.map_or(0, |count| count + 1));
+    let names = report.usual.known_losses(Any.times(needed));
+    let without =
+        (needed < modelled).then(|| format!(" ({modelled} without {})", known::in_words(names)));
     lines.push(format!(
-        "{subject} as safe as the usual three replicas with min.insync.replicas=2, or safer. A loss there needs {} \
-         failures, or all brokers to lose power at once.",
-        report.usual.survives().map_or(0, |count| count + 1)
+        "{subject} as safe as the usual three replicas with min.insync.replicas=2, or safer. A loss there needs {needed} \
+         failures{}, or all brokers to lose power at once.",
+        without.unwrap_or_default()
     ));
     lines
 }

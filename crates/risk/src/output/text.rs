@@ -2,7 +2,7 @@
 
 use crate::analysis::Harm;
 use crate::cluster::Cluster;
-use crate::output::{Details, Output, summary, words};
+use crate::output::{Details, Output, known, summary, words};
 use crate::requirement::Answers;
 use highwater_base::text::{counted, printable, shell_quoted, typed};
 use highwater_cli::lab::width;
@@ -76,7 +76,7 @@ pub(crate) fn text(output: &Output<'_>, shown: usize, all: bool) -> String {
     if !report.groups.is_empty() {
         text += &wrapped(&words::bounds(report), 2);
     }
-    text += &wrapped(words::TIMELY_METADATA, 2);
+    text += &wrapped(words::SCOPE, 2);
     if let Some(saved) = shown().flat_map(|it| &it.saved).next() {
         let file = printable(&shell_quoted(&saved.loss.to_string_lossy()));
         text += &format!("Each loss is a scenario, as in: {} replay {file}\n", typed());
@@ -104,6 +104,7 @@ fn of_group(cluster: &Cluster, details: &Details<'_>, all: bool) -> String {
             }
         }
     }
+    lines.extend(known::of_group(group).map(|losses| format!("  known loss  {losses}")));
     lines.extend(words::survives(group).map(|failures| format!("  survives    {failures}")));
     let mut text = "\n".to_owned()
         + &wrapped(&format!("{} {}", words::title(group), words::settings(group)), 0);

@@ -3,7 +3,7 @@
 use crate::actions::Obstacle;
 use crate::analysis::{Change, CutSet, Failure, Failures, Harm, Remedy};
 use crate::cluster::{Cluster, Partition, brokers_in_words, list, some_of, topics_of};
-use crate::output::Details;
+use crate::output::{Details, known};
 use crate::report::{Group, Report};
 use highwater_base::text::{counted, harmless, printable};
 use highwater_kafka::apache::{Acks, Replicas, Step};
@@ -12,8 +12,9 @@ use std::collections::BTreeSet;
 pub(super) const NOT_MODELLED: &str = "the loss of the controllers' quorum, compaction, transactions, tiered storage, \
     and ZooKeeper's differences";
 
-/// An assumption of the model, and the loss that it hides.
-pub(super) const TIMELY_METADATA: &str = "All answers assume timely metadata: see docs/reference/kafka.md#a-lost-record-with-safe-settings.";
+/// What the model leaves out, and where the losses that it hides are described.
+pub(super) const SCOPE: &str = "Late messages, and your own changes of replicas or settings, are not explored. \
+    For their known losses, see docs/reference/risk.md#known-losses.";
 
 /// Each assumption with its hint; equal hints in a row are given once.
 pub(super) fn assumptions(cluster: &Cluster) -> Vec<String> {
@@ -61,7 +62,7 @@ pub(super) fn settings(group: &Group<'_>) -> String {
 /// The failures that lose no record; `None` if there are none.
 pub(super) fn survives(group: &Group<'_>) -> Option<String> {
     let analysis = &group.analysis;
-    let is_survived = |failure| !analysis.suffers(Harm::Loss, Failures::NONE.with(failure));
+    let is_survived = |failure| analysis.keeps_records(Failures::NONE.with(failure));
     let mut parts = Vec::new();
     match analysis.survives()? {
         0 if is_survived(Failure::PowerLoss) => parts.push("a power loss of a broker".into()),
@@ -149,10 +150,15 @@ pub(super) fn cut_sets(
     let is_now = |cut_set: &CutSet| {
         harm == Harm::Outage && cut_set.events.is_empty() && !group.example().loses_member()
     };
-    let words = |(it, all)| {
+    let words = |(it, all): (&CutSet, &[Remedy])| {
+        let advice = |remedy| {
+            let left = (harm == Harm::Loss).then(|| group.left_by(remedy, it.failures, cluster));
+            details.remedies[remedy].words.clone() + &known::left(left.unwrap_or_default())
+        };
+        let all: Vec<_> = all.iter().map(advice).collect();
         (
             if is_now(it) { "now".into() } else { cut_set(cluster, group, it) },
-            remedies(details, all),
+            if all.is_empty() { "no setting helps".into() } else { all.join(" or ") },
         )
     };
     group.remedied(harm).filter(|(cut_set, _)| !is_obvious(cut_set)).map(words).collect()
@@ -200,11 +206,11 @@ pub(super) fn advice(
 /// What completes the ISR of a partition.
 fn restoration(cluster: &Cluster, partition: &Partition) -> String {
     let has_leader = partition.situation.observed.leader.is_some();
-    let mut ids = partition.ids(partition.missing());
+    let mut ids = partition.ids(partition.situation.missing());
     if !has_leader && !ids.iter().all(|id| cluster.up.contains(id)) {
         ids.retain(|id| !cluster.up.contains(id));
     }
-    let adding = partition.ids(partition.adding.unwrap_or_default());
+    let adding = partition.ids(partition.situation.observed.adding);
     let is_copying = |id: &u32| has_leader && adding.contains(id) && !cluster.down.contains(id);
     let (copying, away): (Vec<_>, Vec<_>) = ids.into_iter().partition(is_copying);
     let mut steps = Vec::new();
@@ -215,11 +221,6 @@ fn restoration(cluster: &Cluster, partition: &Partition) -> String {
         steps.push(format!("wait for the move to {}", brokers_in_words(copying)));
     }
     steps.join(" + ")
-}
-
-fn remedies(details: &Details<'_>, remedies: &[Remedy]) -> String {
-    let all: Vec<_> = remedies.iter().map(|remedy| &*details.remedies[remedy].words).collect();
-    if all.is_empty() { "no setting helps".into() } else { all.join(" or ") }
 }
 
 /// Commands to paste. An error ends them.
@@ -256,6 +257,6 @@ pub(super) fn bounds(report: &Report<'_>) -> String {
     });
     format!(
         "Checked: every order of up to {most}{least}. Any other loss needs more or worse failures. A change prevents \
-         the failures of its line, for records written after it."
+         the failures of its line, for records written after it, apart from the known losses that it leaves."
     )
 }
