@@ -1,24 +1,30 @@
 //! A disk for tasks.
 
 use crate::locked;
+use crate::syncs::SyncCall;
 use std::sync::{Arc, Mutex};
 use std::{io, mem};
 use tokio::sync::oneshot;
 
 /// A node's disk, whose content is a value of the type `D`. Clones are the same disk.
 ///
-/// A write survives a crash at once. A power loss keeps only some prefix of the writes since the last completed sync.
+/// A write survives a crash at once. A power loss keeps only some prefix of the writes that no completed sync covers.
 #[derive(Debug)]
 pub struct Disk<D>(Arc<Mutex<State<D>>>);
 
 #[derive(Debug)]
 struct State<D> {
     content: D,
-    /// The content after each write that the simulator has not taken yet.
-    writes: Vec<D>,
-    /// The waiting syncs, each of one file or of all.
-    syncs: Vec<(Option<&'static str>, oneshot::Sender<io::Result<()>>)>,
-    has_stopped: bool,
+    /// The operations that the simulator has not taken yet.
+    operations: Vec<Operation<D>>,
+}
+
+#[derive(Debug)]
+pub(crate) enum Operation<D> {
+    /// With the content after it.
+    Write(D),
+    Sync(SyncCall),
+    Stop,
 }
 
 impl<D> Clone for Disk<D> {
@@ -29,12 +35,7 @@ impl<D> Clone for Disk<D> {
 
 impl<D: Clone> Disk<D> {
     pub(crate) fn with(content: D) -> Self {
-        Self(Arc::new(Mutex::new(State {
-            content,
-            writes: Vec::new(),
-            syncs: Vec::new(),
-            has_stopped: false,
-        })))
+        Self(Arc::new(Mutex::new(State { content, operations: Vec::new() })))
     }
 
     /// Reads the content, with all writes so far. `read` must not use the disk itself.
@@ -44,13 +45,14 @@ impl<D: Clone> Disk<D> {
 
     /// Changes the content, in one atomic write. `write` must not use the disk itself.
     pub fn write<T>(&self, write: impl FnOnce(&mut D) -> T) -> T {
-        let State { content, writes, .. } = &mut *locked(&self.0);
+        let State { content, operations } = &mut *locked(&self.0);
         let result = write(content);
-        writes.push(content.clone());
+        operations.push(Operation::Write(content.clone()));
         result
     }
 
     /// Waits until all writes so far are durable. That is a later step, so anything can happen meanwhile.
+    /// As with `fsync`, writes made during the wait stay unsynced, and overlapping syncs may return in another order.
     /// If a write or the sync fails, the node [stops](Disk::stop_node).
     pub async fn sync(&self) {
         if self.try_sync().await.is_err() {
@@ -83,32 +85,18 @@ impl<D: Clone> Disk<D> {
 
     async fn await_sync(&self, file: Option<&'static str>) -> io::Result<()> {
         let (done, is_done) = oneshot::channel();
-        locked(&self.0).syncs.push((file, done));
+        locked(&self.0).operations.push(Operation::Sync(SyncCall { file, done }));
         // The sender is dropped only with the node's tasks.
         is_done.await.unwrap_or(Ok(()))
     }
 
     /// Ends the process of a [`Service`](crate::Service), as `Io::stop` does. It never returns.
     pub async fn stop_node<T>(&self) -> T {
-        locked(&self.0).has_stopped = true;
+        locked(&self.0).operations.push(Operation::Stop);
         std::future::pending().await
     }
 
-    pub(crate) fn has_stopped(&self) -> bool {
-        locked(&self.0).has_stopped
-    }
-
-    pub(crate) fn take_writes(&self) -> Vec<D> {
-        mem::take(&mut locked(&self.0).writes)
-    }
-
-    pub(crate) fn awaits_sync(&self) -> bool {
-        !locked(&self.0).syncs.is_empty()
-    }
-
-    pub(crate) fn complete_syncs(&self, mut sync: impl FnMut(Option<&str>) -> io::Result<()>) {
-        for (file, done) in mem::take(&mut locked(&self.0).syncs) {
-            let _ = done.send(sync(file));
-        }
+    pub(crate) fn take_operations(&self) -> Vec<Operation<D>> {
+        mem::take(&mut locked(&self.0).operations)
     }
 }

@@ -14,6 +14,7 @@ mod disk;
 mod links;
 mod paused;
 mod service;
+mod syncs;
 #[cfg(feature = "turmoil")]
 pub mod tcp;
 

@@ -68,13 +68,12 @@ impl<S: Service> Links<S> {
 
     /// Calls [`Service::serve`] at another node, and waits for the reply. The call and the reply are each a message that
     /// a step delivers, drops or duplicates. If one is lost, this waits forever, so use a timeout as on a real network.
+    ///
+    /// As an `async fn` does, it sends nothing until it is polled.
     pub fn call(&self, to: Id, call: S::Call) -> impl Future<Output = S::Reply> + Send + use<S> {
-        let (reply, replied) = oneshot::channel();
-        let (number, state) = (self.post(to, call), &mut *locked(&self.0));
-        state.waiting.retain(|_, caller| !caller.is_closed());
-        state.waiting.insert(number, reply);
-        async {
-            match replied.await {
+        let links = self.clone();
+        async move {
+            match links.expect_reply(links.post(to, call)).await {
                 Ok(reply) => reply,
                 Err(_) => std::future::pending().await,
             }
@@ -91,6 +90,13 @@ impl<S: Service> Links<S> {
         state.last.number += 1;
         state.sent.push((to, Envelope { call: state.last, content: Content::Call(call) }));
         state.last.number
+    }
+
+    fn expect_reply(&self, number: u64) -> oneshot::Receiver<S::Reply> {
+        let ((reply, replied), state) = (oneshot::channel(), &mut *locked(&self.0));
+        state.waiting.retain(|_, caller| !caller.is_closed());
+        state.waiting.insert(number, reply);
+        replied
     }
 
     pub(crate) fn reply(&self, to: Id, call: CallId, reply: S::Reply) {

@@ -8,12 +8,15 @@ use std::task::{Context, Poll, Wake, Waker};
 use std::time::Duration;
 use tokio::runtime::{Builder, RngSeed, Runtime};
 use tokio::task::LocalSet;
+use tokio::time::{Instant, sleep_until};
 
 pub(crate) struct Paused {
     /// `None` only while it is dropped.
     local: Option<LocalSet>,
     runtime: Runtime,
     activity: Arc<Activity>,
+    /// Timers fire only at whole milliseconds after this.
+    origin: Instant,
 }
 
 /// Tells when no task can continue. A paused runtime would then advance its clock, unless something is woken.
@@ -59,7 +62,11 @@ impl Paused {
             .on_before_task_poll(move |_| locked(&working.0).rests = 0)
             .build()
             .expect("a runtime without threads and I/O can be built");
-        Self { local: Some(LocalSet::new()), runtime, activity }
+        let origin = {
+            let _entered = runtime.enter();
+            Instant::now()
+        };
+        Self { local: Some(LocalSet::new()), runtime, activity, origin }
     }
 
     fn local(&self) -> &LocalSet {
@@ -93,14 +100,16 @@ impl Paused {
 
     /// Lets time pass. Timers fire in their order, and their tasks run.
     pub(crate) fn advance(&self, time: Duration) {
-        self.local().block_on(&self.runtime, async { tokio::time::sleep(time).await });
+        // A sleep until the end would be rounded up, and so make the clock fast.
+        let end = self.within(Instant::now) + time;
+        let last = self.origin + Duration::from_millis((end - self.origin).as_millis() as u64);
+        self.local().block_on(&self.runtime, async { sleep_until(last).await });
+        self.within(|| jump(end - Instant::now()));
     }
 
     /// Moves the clock at once, as after a pause. Timers fire at the next [`Paused::rest`], after new tasks have run.
     pub(crate) fn jump(&self, time: Duration) {
-        // Its first poll moves the clock; then it only yields.
-        let advance = pin!(tokio::time::advance(time));
-        let _ = self.within(|| advance.poll(&mut Context::from_waker(Waker::noop())));
+        self.within(|| jump(time));
     }
 
     /// Calls a function that may use the runtime's clock.
@@ -108,6 +117,12 @@ impl Paused {
         let _entered = self.runtime.enter();
         call()
     }
+}
+
+/// Moves the clock of the current runtime, and runs no task.
+pub(crate) fn jump(time: Duration) {
+    // Its first poll moves the clock; then it only yields.
+    let _ = pin!(tokio::time::advance(time)).poll(&mut Context::from_waker(Waker::noop()));
 }
 
 impl Drop for Paused {

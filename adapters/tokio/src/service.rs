@@ -1,7 +1,9 @@
 //! Async code as a node.
 
+use crate::disk::Operation;
 use crate::links::{Content, Envelope};
 use crate::paused::Paused;
+use crate::syncs::Syncs;
 use crate::{Disk, Host, Links};
 use highwater_engine::machine::Declared;
 use highwater_engine::property::Property;
@@ -107,9 +109,9 @@ pub trait LogService: Service {
 pub struct Tokio<S: Service> {
     shared: Rc<Shared<S>>,
     disk: Disk<S::Disk>,
-    is_syncing: bool,
-    /// Whether a write has failed, which the next sync reports.
-    has_failed: bool,
+    syncs: Syncs,
+    /// Which of [`SYNC_TIMERS`] are set.
+    sync_timers: [bool; 3],
     /// The simulator's clock at the last step, if it has one.
     clock: Option<Duration>,
     /// Last, so that the service is dropped with its tasks, inside the runtime.
@@ -135,7 +137,14 @@ impl<S: Service> Shared<S> {
 }
 
 const TICK: &str = "tick";
+/// Completes all syncs in progress.
 const SYNC: &str = "sync";
+/// These complete only one of several. Otherwise a later sync would always cover for an earlier one.
+const OLDEST_SYNC: &str = "oldest-sync";
+const NEWEST_SYNC: &str = "newest-sync";
+
+/// Each timer, with the number of syncs in progress from which it is set.
+const SYNC_TIMERS: [(&str, usize); 3] = [(SYNC, 1), (OLDEST_SYNC, 2), (NEWEST_SYNC, 2)];
 
 /// The length of a tick for the simulator, in which a message takes 1.
 const TICK_LENGTH: u16 = 8;
@@ -166,21 +175,43 @@ impl<S: Service> Tokio<S> {
             self.runtime.jump(Duration::from_nanos(nanos as u64));
         }
         self.runtime.rest();
-        for content in self.disk.take_writes() {
-            self.has_failed |= io.try_save(content).is_err();
+        for operation in self.disk.take_operations() {
+            match operation {
+                Operation::Write(content) => self.syncs.note_write(io.try_save(content)),
+                Operation::Sync(call) => self.syncs.begin(call),
+                Operation::Stop => io.stop(),
+            }
         }
-        if self.disk.has_stopped() {
-            io.stop();
-        }
-        if self.disk.awaits_sync() && !std::mem::replace(&mut self.is_syncing, true) {
-            io.set_timer(SYNC, 0);
-        }
+        self.update_sync_timers(io);
         self.shared.links.take_sent().into_iter().for_each(|(to, message)| io.send(to, message));
         self.shared
             .answers
             .take()
             .into_iter()
             .for_each(|(request, answer)| io.answer(request, answer));
+    }
+
+    fn update_sync_timers(&mut self, io: &mut Io<Self>) {
+        for ((timer, fewest), is_set) in SYNC_TIMERS.into_iter().zip(&mut self.sync_timers) {
+            let is_needed = self.syncs.len() >= fewest;
+            match (std::mem::replace(is_set, is_needed), is_needed) {
+                (false, true) => io.set_timer(timer, 0),
+                (true, false) => io.cancel_timer(timer),
+                _ => {}
+            }
+        }
+    }
+
+    /// Completes the syncs that one of [`SYNC_TIMERS`] stands for.
+    fn complete_syncs(&mut self, timer: &str, io: &mut Io<Self>) {
+        let (first, count) = match timer {
+            OLDEST_SYNC => (0, 1),
+            NEWEST_SYNC => (self.syncs.len() - 1, 1),
+            _ => (0, self.syncs.len()),
+        };
+        for _ in 0..count {
+            self.syncs.complete(first, |file, later_writes| io.complete_sync(file, later_writes));
+        }
     }
 }
 
@@ -205,7 +236,8 @@ impl<S: Service> Node for Tokio<S> {
         let (service, started, answers) = Default::default();
         let shared = Rc::new(Shared { service, started, links: Links::new(seed), answers });
         let (clock, runtime) = (S::clock_drift(io.config()).map(|_| io.now()), Paused::new(seed));
-        let mut node = Self { shared, disk, is_syncing: false, has_failed: false, clock, runtime };
+        let (syncs, sync_timers) = Default::default();
+        let mut node = Self { shared, disk, syncs, sync_timers, clock, runtime };
         io.set_timer(TICK, TICK_LENGTH);
         let start = async move |shared: &Shared<S>| {
             let _ = shared.service.set(S::start(host, shared.links.clone()).await);
@@ -240,15 +272,9 @@ impl<S: Service> Node for Tokio<S> {
     }
 
     fn timeout(&mut self, timer: &'static str, io: &mut Io<Self>) {
-        if timer == SYNC {
-            let mut has_failed = std::mem::take(&mut self.has_failed);
-            self.is_syncing = false;
-            self.disk.complete_syncs(|file| {
-                let synced =
-                    if let Some(file) = file { io.try_sync_file(file) } else { io.try_sync() };
-                has_failed |= synced.is_err();
-                if has_failed { Err(std::io::Error::other("simulated I/O error")) } else { Ok(()) }
-            });
+        if let Some(index) = SYNC_TIMERS.iter().position(|&(name, _)| name == timer) {
+            self.sync_timers[index] = false;
+            self.complete_syncs(timer, io);
         } else {
             io.set_timer(TICK, TICK_LENGTH);
             if self.clock.is_none() {

@@ -17,26 +17,26 @@ model! {
 }
 
 /// Notes what happens to it.
-struct Noting {
+struct Noting<const TICK_MICROS: u64 = 100_000> {
     host: Host<Probe, Vec<u32>>,
     links: Links<Self>,
     started: Instant,
     notes: Arc<Mutex<Vec<String>>>,
 }
 
-impl Noting {
+impl<const TICK_MICROS: u64> Noting<TICK_MICROS> {
     fn note(&self, what: impl std::fmt::Debug) {
         self.notes.lock().unwrap().push(format!("{what:?} at {:?}", self.started.elapsed()));
     }
 }
 
-impl Service for Noting {
+impl<const TICK_MICROS: u64> Service for Noting<TICK_MICROS> {
     type Config = Probe;
     type Call = u32;
     type Reply = u32;
     type Disk = Vec<u32>;
 
-    const TICK: Duration = Duration::from_millis(100);
+    const TICK: Duration = Duration::from_micros(TICK_MICROS);
     const ACTIONS: &'static [Action] = &[
         Action::Alone("sleep"),
         Action::Alone("work"),
@@ -45,6 +45,8 @@ impl Service for Noting {
         Action::Alone("look"),
         Action::Alone("select"),
         Action::Alone("fail"),
+        Action::Alone("stop"),
+        Action::Alone("prepare"),
         Action::WithPeer("call"),
     ];
 
@@ -90,6 +92,15 @@ impl Service for Noting {
                 self.host.disk.write(|disk| disk.push(branch));
             }
             "fail" => _ = tokio::spawn(async { panic!("in a task") }),
+            "stop" => {
+                let write = async { self.host.disk.write(|disk| disk.push(9)) };
+                tokio::join!(self.host.disk.stop_node::<()>(), write);
+            }
+            "prepare" => {
+                let call = self.links.call(Id::new(1), 40);
+                sleep(Duration::from_millis(50)).await;
+                self.note(call.await);
+            }
             _ => self.note(self.links.call(peer, 40).await),
         }
     }
@@ -103,7 +114,9 @@ fn model() -> Nodes<Tokio<Noting>> {
 fn scenario(steps: &str) -> Scenario<Nodes<Tokio<Noting>>> {
     let step = |name| {
         let fields = match name {
-            "tick" | "sync" => format!(r#""op": "timeout", "node": "node-1", "timer": "{name}""#),
+            "tick" | "sync" | "oldest-sync" | "newest-sync" => {
+                format!(r#""op": "timeout", "node": "node-1", "timer": "{name}""#)
+            }
             "crash" | "restart" => format!(r#""op": "{name}", "node": "node-1""#),
             "wait" => r#""op": "wait", "ticks": 20"#.into(),
             "error" => r#""op": "io_error", "node": "node-1", "after": 0"#.into(),
@@ -126,13 +139,18 @@ fn scenario(steps: &str) -> Scenario<Nodes<Tokio<Noting>>> {
 
 /// The notes of `node-1`, and its disk.
 fn after(steps: &str) -> (Vec<String>, Vec<u32>) {
-    let Scenario { model, operations, .. } = scenario(steps);
+    after_in(&scenario(steps).model, steps)
+}
+
+fn after_in<const TICK_MICROS: u64>(
+    model: &Nodes<Tokio<Noting<TICK_MICROS>>>,
+    steps: &str,
+) -> (Vec<String>, Vec<u32>) {
     let mut cluster = model.start(0).unwrap();
-    assert!(
-        operations.iter().all(|step| model.apply(&mut cluster, step) == Outcome::Applied(())),
-        "{steps}"
-    );
-    let seen = |node: &Tokio<Noting>| {
+    for step in &scenario(steps).operations {
+        assert!(model.apply(&mut cluster, step) == Outcome::Applied(()), "{steps}");
+    }
+    let seen = |node: &Tokio<Noting<TICK_MICROS>>| {
         let service = node.service().unwrap();
         (service.notes.lock().unwrap().clone(), service.host.disk.read(Vec::clone))
     };
@@ -143,6 +161,12 @@ fn after(steps: &str) -> (Vec<String>, Vec<u32>) {
 fn time_passes_only_in_ticks() {
     assert_eq!(after("sleep work tick").0, [r#""worked" at 0ns"#]);
     assert_eq!(after("sleep tick tick").0, [r#""slept" at 150ms"#]);
+}
+
+#[test]
+fn a_tick_need_not_be_whole_milliseconds() {
+    let model = Nodes::<Tokio<Noting<500>>>::replayed(2, Probe { clocks: false });
+    assert_eq!(after_in(&model, "tick tick tick look").0, [r#""looked" at 1.5ms"#]);
 }
 
 #[test]
@@ -163,6 +187,101 @@ fn a_sync_completes_as_a_step() {
     assert_eq!(after("store sync").0, [r#""synced" at 0ns"#]);
     assert_eq!(after("store crash restart").1, [7]);
     assert_eq!(after("store sync store power restart").1, [7]);
+}
+
+#[test]
+fn a_sync_covers_only_the_writes_before_its_call() {
+    assert_eq!(after("store select sync power restart").1, [7]);
+    assert_eq!(after("store store sync power restart").1, [7, 7]);
+}
+
+#[test]
+fn overlapping_syncs_can_complete_one_by_one() {
+    assert_eq!(after("store store oldest-sync").0, [r#""synced" at 0ns"#]);
+    assert_eq!(after("store store oldest-sync power restart").1, [7]);
+    assert_eq!(after("store store oldest-sync sync power restart").1, [7, 7]);
+    assert_eq!(after("store try newest-sync").0, ["true at 0ns"]);
+    assert_eq!(after("store store select newest-sync sync power restart").1, [7, 7]);
+}
+
+#[test]
+fn a_failed_write_reaches_only_later_syncs() {
+    assert_eq!(after("try error select sync try sync").0, ["true at 0ns", "false at 0ns"]);
+    assert_eq!(after("error select try try newest-sync sync").0, ["false at 0ns"; 2]);
+}
+
+#[test]
+fn a_failed_sync_fails_those_that_overlap_it() {
+    assert_eq!(after("select try try error oldest-sync sync").0, ["false at 0ns"; 2]);
+}
+
+#[test]
+fn a_sync_of_one_file_covers_only_its_earlier_writes() {
+    let model = Nodes::<Tokio<TwoFiles>>::replayed(1, Probe { clocks: false })
+        .with_files(["first", "second"], |disk| &mut disk.1);
+    for (steps, kept) in [
+        ("oldest-sync", (0, 1)),
+        ("newest-sync", (2, 0)),
+        ("sync", (2, 1)),
+        ("newest-sync sync", (2, 1)),
+    ] {
+        let mut cluster = model.start(0).unwrap();
+        for step in &scenario(&format!("{steps} power restart")).operations {
+            assert!(model.apply(&mut cluster, step) == Outcome::Applied(()), "{steps}");
+        }
+        let found = |node: &Tokio<TwoFiles>| node.service().unwrap().0;
+        assert_eq!(cluster.inspect(Id::new(0), found), Some(kept), "{steps}");
+    }
+}
+
+/// Writes before, between and after the calls of two syncs. Keeps the content that it has started with.
+struct TwoFiles((u8, u8));
+
+impl Service for TwoFiles {
+    type Config = Probe;
+    type Call = ();
+    type Reply = ();
+    type Disk = (u8, u8);
+
+    const TICK: Duration = Duration::from_millis(100);
+
+    async fn start(Host { disk, .. }: Host<Probe, (u8, u8)>, _links: Links<Self>) -> Self {
+        let found = disk.read(|&content| content);
+        for (content, file) in
+            [((0, 1), Some("second")), ((1, 1), None), ((2, 1), Some("first")), ((3, 3), None)]
+        {
+            let disk = disk.clone();
+            tokio::task::spawn_local(async move {
+                disk.write(|old| *old = content);
+                if let Some(file) = file {
+                    disk.sync_file(file).await;
+                }
+            });
+        }
+        Self(found)
+    }
+
+    async fn serve(&self, _from: Id, (): ()) -> Option<()> {
+        None
+    }
+
+    async fn request(&self, _request: Request) -> Option<Answer> {
+        None
+    }
+}
+
+#[test]
+fn a_node_writes_nothing_after_it_stops() {
+    assert_eq!(after("store stop restart").1, [7]);
+}
+
+#[test]
+fn a_call_is_sent_only_once_it_is_polled() {
+    let Scenario { model, operations, .. } = scenario("prepare there");
+    let mut cluster = model.start(0).unwrap();
+    let is_applied = |step| model.apply(&mut cluster, step) == Outcome::Applied(());
+    assert_eq!(operations.iter().map(is_applied).collect::<Vec<_>>(), [true, false]);
+    assert_eq!(after("prepare tick there back").0, ["41 at 100ms"]);
 }
 
 #[test]

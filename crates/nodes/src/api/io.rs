@@ -220,6 +220,17 @@ impl<'s, N: Node> Io<'s, N> {
         synced
     }
 
+    /// Completes a sync, of one file or of all, that began before the latest `later_writes` writes. Those stay unsynced.
+    /// It is public only for the crate for tokio.
+    #[doc(hidden)]
+    #[track_caller]
+    pub fn complete_sync(&mut self, file: Option<&str>, later_writes: usize) -> io::Result<()> {
+        let later = self.disk.take_latest(later_writes);
+        let synced = if let Some(file) = file { self.try_sync_file(file) } else { self.try_sync() };
+        later.into_iter().for_each(|content| self.disk.write(content));
+        synced
+    }
+
     /// Ends the node's process, as a crash does. The messages and answers of this step never leave, and its further
     /// writes fail. Recovery restarts the node; it may keep stopping only if its disk is damaged.
     pub fn stop(&mut self) {

@@ -44,6 +44,11 @@ impl<D> Disk<D> {
         }
     }
 
+    /// Takes back the latest unsynced writes, up to this number, and returns them in their order.
+    pub fn take_latest(&mut self, writes: usize) -> Vec<D> {
+        self.unsynced.split_off(self.unsynced.len().saturating_sub(writes))
+    }
+
     /// Number of unsynced writes.
     pub const fn unsynced(&self) -> usize {
         self.unsynced.len()
