@@ -89,7 +89,7 @@ impl Hosted {
                 Ok(())
             },
         );
-        parameter.of(Scope::Files).formerly(false).quiet()
+        parameter.of(Scope::Files).formerly(false).shaping_steps().quiet()
     }
 
     /// Whether this run ends with steady writes, or with a case of [`Nodes::responsive`].
