@@ -273,7 +273,7 @@ fn a_damaged_or_foreign_checkpoint_is_refused_with_a_reason() {
     let identity = std::fs::read(path.join("exploration.json")).unwrap();
     std::fs::remove_file(path.join("exploration.json")).unwrap();
     let again = exploration.run_with(Some(&checkpoint), || true, |_| ()).unwrap_err();
-    assert!(again.to_string().contains("there is a checkpoint already"));
+    assert!(again.to_string().contains("exists, and a checkpoint needs this name"));
     let elsewhere = tempfile::tempdir().unwrap();
     let other = Exploration { fingerprint_bits: 128, ..exploration.clone() };
     other.run_with(Some(&Checkpoint::write(elsewhere.path())), || true, |_| ()).unwrap();

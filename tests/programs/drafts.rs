@@ -4,7 +4,6 @@ use super::{hosted, raw, with_library};
 use crate::support::command::{Folder, NO_VIOLATION, Printed, night_of};
 use assert_cmd::assert::Assert;
 use predicates::str::contains;
-use serde_json::Value;
 
 fn run(folder: &Folder, line: &str, draft: &str) -> Assert {
     folder.command(line).args(with_library("drafts.py", draft)).assert()

@@ -4,6 +4,7 @@ use encoding_rs_io::DecodeReaderBytesBuilder;
 use flate2::Compression;
 use flate2::read::MultiGzDecoder;
 use flate2::write::GzEncoder;
+use std::fmt;
 use std::fs::File;
 use std::io::{Error, ErrorKind, Read, Result, Write};
 use std::path::Path;
@@ -13,6 +14,29 @@ pub const BYTES_MAX: u64 = 8 << 30;
 
 /// The first bytes of every gzip file.
 const GZIP: [u8; 2] = [0x1f, 0x8b];
+
+/// The place of the first byte that is not UTF-8, inside an error of [`text`].
+#[derive(Debug)]
+pub struct NotUtf8 {
+    /// From 1.
+    pub line: usize,
+    /// From 1, in bytes.
+    pub column: usize,
+}
+
+impl NotUtf8 {
+    /// The reason and the remedy.
+    pub const REASON: &str =
+        "not UTF-8: convert it first, as with `iconv -f WINDOWS-1252 -t UTF-8 FILE`";
+}
+
+impl fmt::Display for NotUtf8 {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "line {}, column {} is {}", self.line, self.column, Self::REASON)
+    }
+}
+
+impl std::error::Error for NotUtf8 {}
 
 /// The file's name in errors; `-` is standard input.
 pub fn name(path: &Path) -> &Path {
@@ -98,9 +122,7 @@ pub fn text(bytes: Vec<u8>) -> Result<String> {
         let before = &error.as_bytes()[..error.utf8_error().valid_up_to()];
         let line = before.iter().filter(|byte| **byte == b'\n').count() + 1;
         let column = before.iter().rev().take_while(|byte| **byte != b'\n').count() + 1;
-        let remedy = "convert it first, as with `iconv -f WINDOWS-1252 -t UTF-8 FILE`";
-        let reason = format!("line {line}, column {column} is not UTF-8: {remedy}");
-        Error::new(ErrorKind::InvalidData, reason)
+        Error::new(ErrorKind::InvalidData, NotUtf8 { line, column })
     })
 }
 

@@ -84,6 +84,12 @@ impl FileKind {
     }
 }
 
+/// Whether JSON begins with a `format` of this family, such as `highwater-nightly`, however it is indented.
+pub fn has_format(beginning: &str, family: &str) -> bool {
+    let compact: String = beginning.split_whitespace().collect();
+    compact.starts_with(&format!("{{\"format\":\"{family}/"))
+}
+
 /// The error for a file or folder that cannot be written.
 pub fn cannot_write(path: &Path, error: &dyn std::fmt::Display) -> String {
     format!("{}: cannot be written: {error}", path.display())

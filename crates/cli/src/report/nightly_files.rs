@@ -1,7 +1,7 @@
 //! The summaries of a nightly run, as files in its folder.
 
 use crate::report::NightlyResult;
-use highwater_base::own_files::FileKind;
+use highwater_base::own_files::{FileKind, has_format};
 use highwater_base::page::PAGE;
 use serde_json::json;
 use std::path::Path;
@@ -16,10 +16,7 @@ pub(crate) struct SummaryFile {
 pub(crate) const SUMMARY_FILES: [SummaryFile; 3] = [
     SummaryFile {
         name: "summary.json",
-        kind: FileKind {
-            name: "a summary",
-            is_own: |it| it.starts_with("{\n  \"format\": \"highwater-nightly/"),
-        },
+        kind: FileKind { name: "a summary", is_own: |it| has_format(it, "highwater-nightly") },
         content: |result| format!("{:#}\n", json!(result)),
     },
     SummaryFile {

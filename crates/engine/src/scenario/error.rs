@@ -3,6 +3,7 @@
 use crate::scenario::json_error::{json_reason, path_in_words};
 use crate::scenario::location::Location;
 use highwater_base::input;
+use highwater_base::input::NotUtf8;
 use highwater_base::text::printable;
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
@@ -27,6 +28,10 @@ impl ScenarioError {
 
     /// An error for a file that cannot be read.
     pub fn unreadable(file: &Path, error: &std::io::Error) -> Self {
+        if let Some(&NotUtf8 { line, column }) = error.get_ref().and_then(|it| it.downcast_ref()) {
+            let place = Location { line_and_column: (line, column), path: String::new() };
+            return Self::new(file, place, NotUtf8::REASON);
+        }
         // These errors are about the content: the file itself was readable.
         let is_read = matches!(error.kind(), ErrorKind::InvalidData | ErrorKind::FileTooLarge);
         let reason = if is_read { error.to_string() } else { format!("cannot be read: {error}") };

@@ -4,7 +4,7 @@ use crate::lab::Failed;
 use crate::lab::output::error;
 use crate::report::{NightlyResult, Searched};
 use highwater_base::files::program_digest;
-use highwater_base::own_files::FileKind;
+use highwater_base::own_files::{FileKind, has_format};
 use highwater_engine::model::Checked;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -18,7 +18,7 @@ const FILE: FileKind = FileKind {
     is_own: |beginning| {
         const OWN: &str = "{\n  \"format\": \"highwater-searched/";
         // A cache of CI may have cut it short.
-        beginning.starts_with(OWN) || OWN.starts_with(beginning)
+        has_format(beginning, "highwater-searched") || OWN.starts_with(beginning)
     },
 };
 
