@@ -98,6 +98,15 @@ fn a_follower_that_is_out_has_lagged_already() {
     assert_eq!(report["groups"][0]["survives_failures"], 0);
 }
 
+/// Kafka's code shows this in `examples/kafka/4.4/forgotten-second-expansion.json`.
+#[test]
+fn eligible_followers_can_both_rejoin_before_one_stop() {
+    let folder = Folder::new();
+    folder.topic(USUAL, "1,2,3 Isr: 1 Elr: 2,3");
+    let report = folder.risk("t endpoints.txt --require stop --accept-loss raised-minimum", 3);
+    assert_eq!(names(&report["requirements"][0]["known_losses"]), ["forgotten-expansion"]);
+}
+
 #[test]
 fn stopping_a_leader_is_undecided_while_a_follower_can_rejoin() {
     let folder = Folder::new();
