@@ -102,9 +102,11 @@ impl Server for Replica {
     }
 
     async fn run(self: Rc<Self>) -> turmoil::Result {
-        while self.host.id != PRIMARY {
-            let _ = self.follow().await;
-            sleep(Self::TICK).await;
+        if self.host.id != PRIMARY {
+            loop {
+                let _ = self.follow().await;
+                sleep(Self::TICK).await;
+            }
         }
         let listener = TcpListener::bind(("0.0.0.0", PORT)).await?;
         loop {
