@@ -171,7 +171,7 @@ fn parse_omitting(
     }
     if let Some(Value::Object(parameters)) = fields.get_mut("parameters") {
         // An earlier revision of the protocol lacks rules too.
-        let revised = model.own_parameters().into_iter().filter(|it| it.is_upgraded());
+        let revised = model.own_parameters().into_iter().filter(Parameter::is_upgraded);
         parameters.extend(revised.map(|it| (it.name().into(), it.get(model))));
     }
     fields.extend((!optional.is_empty()).then(|| ("without".into(), optional.into())));

@@ -227,7 +227,9 @@ impl<'s, N: Node> Io<'s, N> {
     pub fn complete_sync(&mut self, file: Option<&str>, later_writes: usize) -> io::Result<()> {
         let later = self.disk.take_latest(later_writes);
         let synced = if let Some(file) = file { self.try_sync_file(file) } else { self.try_sync() };
-        later.into_iter().for_each(|content| self.disk.write(content));
+        for content in later {
+            self.disk.write(content);
+        }
         synced
     }
 
