@@ -143,7 +143,9 @@ fn resuming_keeps_a_note_in_the_checkpoint() {
     let folder = Folder::new();
     folder.run("explore --model kip:320 --replicas 2 --max-depth 5 --disk states", 3);
     let notes = ["states/run-notes.txt", "states/run-7", "states/progress.tmp"];
-    notes.iter().for_each(|note| drop(folder.write(note, "mine")));
+    for note in &notes {
+        folder.write(note, "mine");
+    }
     folder.run("explore --resume states", 0);
     assert_eq!(notes.map(|note| folder.read(note)), ["mine"; 3]);
 }

@@ -17,7 +17,11 @@ fn assert_no_secret_below(folder: &Path) {
         if path.is_dir() {
             assert_no_secret_below(&path);
         } else {
-            assert!(!std::fs::read_to_string(&path).unwrap().contains(SECRET), "{path:?}");
+            assert!(
+                !std::fs::read_to_string(&path).unwrap().contains(SECRET),
+                "{}",
+                path.display()
+            );
         }
     }
 }
