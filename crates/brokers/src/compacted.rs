@@ -203,11 +203,13 @@ impl Cleaning {
     fn fate_of_last_value(&self, keys: &Keys, entry: &Entry, key: u64) -> Fate {
         let holders = self.keys.iter().filter(|it| it.has_from(key, entry.offset));
         let Some(holders_end) = holders.map(|it| it.end).max() else { return Fate::Cleaned };
-        let age_ms = self.latest_ms.saturating_sub(entry.batch.max_timestamp_ms);
-        let is_expired = self.policy.delete_retention_ms.map(|it| age_ms > it);
+        let is_expired_at = |time_ms: i64| {
+            let age_ms = time_ms.saturating_sub(entry.batch.max_timestamp_ms);
+            self.policy.delete_retention_ms.map(|it| age_ms > it)
+        };
         // A tombstone that the cleaner has removed leaves a gap. Logs that end before it keep the old value.
         if holders_end < keys.dense_from {
-            return if is_expired == Some(true) {
+            return if is_expired_at(self.latest_ms) == Some(true) {
                 Fate::Cleaned
             } else {
                 Fate::Unclear(Doubt::Tombstone)
@@ -215,8 +217,8 @@ impl Cleaning {
         }
         let has_gap = keys.dense_from > entry.offset.saturating_add(1)
             || entry.record.is_some_and(|it| it.is_tombstone);
-        // An unknown retention may be as short as 0.
-        if has_gap && is_expired.unwrap_or(age_ms > 0) {
+        // Tombstones also expire while the partition is idle, and an unknown retention may be as short as 0.
+        if has_gap && is_expired_at(self.latest_ms.max(self.policy.until_ms)) != Some(false) {
             Fate::Unclear(Doubt::Tombstone)
         } else {
             Fate::Lost

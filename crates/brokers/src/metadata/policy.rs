@@ -12,6 +12,8 @@ pub(crate) struct Policy {
     pub(crate) has_retention: Option<bool>,
     /// The shortest time for which tombstones were kept, in milliseconds.
     pub(crate) delete_retention_ms: Option<i64>,
+    /// The latest time in the controller's log, in milliseconds since 1970. The cleaner may have run until then.
+    pub(crate) until_ms: i64,
 }
 
 /// A setting that [`Policy`] depends on.
@@ -97,8 +99,8 @@ impl Settings {
         }
     }
 
-    /// The policy of a topic. Only a complete history shows that a policy never applied.
-    pub(super) fn policy(&self, topic: &str, is_complete: bool) -> Policy {
+    /// The policy of a topic until this time. Only a complete history shows that a policy never applied.
+    pub(super) fn policy(&self, topic: &str, is_complete: bool, until_ms: i64) -> Policy {
         let Some(history) = self.topics.get(topic) else { return Policy::default() };
         let is_known = is_complete && !history.policies.contains(&None);
         let ever = |word| {
@@ -110,6 +112,7 @@ impl Settings {
             has_retention: ever("delete"),
             // `None` comes first.
             delete_retention_ms: history.delete_retentions_ms.first().copied().flatten(),
+            until_ms,
         }
     }
 }

@@ -27,6 +27,8 @@ pub(crate) struct Registry {
     pub(super) is_of_voter: bool,
     /// Whether some records are missing or unreadable.
     has_gap: bool,
+    /// The latest timestamp. An idle controller still writes, so this is about when the folders were copied.
+    latest_ms: i64,
     topics: HashMap<Uuid, String>,
     /// The ids of topics that exist at the end, by name.
     ids: HashMap<String, Uuid>,
@@ -93,6 +95,7 @@ impl Registry {
                 self.note_gap(name(end), &why);
             }
             end = end.max(batch.last_offset.saturating_add(1));
+            self.latest_ms = self.latest_ms.max(batch.max_timestamp_ms);
             if batch.is_control() || batch.last_offset < from {
                 continue;
             }
@@ -375,7 +378,7 @@ impl Registry {
 
     /// The cleanup policy of a topic, as far as known.
     pub(crate) fn policy(&self, topic: &str) -> Policy {
-        let mut policy = self.settings.policy(topic, self.is_complete);
+        let mut policy = self.settings.policy(topic, self.is_complete, self.latest_ms);
         policy.delete_retention_ms.take_if(|_| self.has_gap);
         policy
     }

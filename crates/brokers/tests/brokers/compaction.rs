@@ -2,7 +2,7 @@
 
 use crate::cluster::{CONTROLLER_LOG, Cluster, log};
 use crate::metadata::{self, Partition, TOPIC};
-use crate::records::{Header, batch, keyed, record};
+use crate::records::{Header, TIME_MS, batch, keyed, record};
 use highwater_brokers::Kind;
 
 /// Two replicas of `orders-0` with these logs, all committed.
@@ -18,9 +18,10 @@ pub fn two(first: &[Vec<u8>], second: &[Vec<u8>]) -> Cluster {
     cluster
 }
 
-/// Adds the topic's cleanup policy to the controller's log.
+/// Adds the topic's cleanup policy to the controller's log. Tombstones are kept for a day.
 pub fn set_policy(cluster: &Cluster, policy: &str) {
-    configure(cluster, &[metadata::cleanup_policy(policy)], &[]);
+    let retention = metadata::topic_config("delete.retention.ms", Some("86400000"));
+    configure(cluster, &[metadata::cleanup_policy(policy), retention], &[]);
 }
 
 /// Writes a controller's log with these settings before and after the creation of the partition.
@@ -82,7 +83,7 @@ fn a_value_on_one_replica_was_deleted_or_lost() {
         (DAY_MS + 1, ("undecided", vec![Kind::DeletedOrLost])),
     ] {
         let cluster = two(&[keyed(0, "k", Some("a"))], &[]);
-        let header = Header { time_ms: age_ms, ..Header::new(8, 0, 1) };
+        let header = Header { time_ms: TIME_MS + age_ms, ..Header::new(8, 0, 1) };
         let last = header.with(&record(0, Some(b"last"), Some(b"one")));
         for broker in 1..=2 {
             cluster.write_log_from(8, broker, "orders-0", std::slice::from_ref(&last));

@@ -2,7 +2,7 @@
 
 use crate::cluster::{CONTROLLER_LOG, Cluster};
 use crate::metadata::{self, Change, Partition, TOPIC, register};
-use crate::records::batch;
+use crate::records::{Header, batch};
 use highwater_brokers::{Kind, RECORD_TYPES};
 use std::path::Path;
 
@@ -176,6 +176,9 @@ fn controllers_that_have_the_same_log_are_compared() {
 /// The files in `corpus/brokers/`: three brokers. The third was elected while it was out of sync, and has other values
 /// at committed offsets.
 fn sample() -> Vec<(&'static str, Vec<u8>)> {
+    let batch = |offset, epoch, records, content: &[u8]| {
+        Header { time_ms: 0, ..Header::new(offset, epoch, records) }.with(content)
+    };
     let old = [batch(0, 0, 2, b"ab"), batch(2, 0, 1, b"c"), batch(3, 0, 1, b"d")].concat();
     let new = [batch(0, 0, 2, b"ab"), batch(2, 3, 1, b"x"), batch(3, 3, 1, b"y")].concat();
     let history = [

@@ -1,6 +1,6 @@
 //! Encodes records of the controller's log, with the fields of Apache Kafka's schemas.
 
-use crate::records::{Header, record, unsigned};
+use crate::records::{Header, TIME_MS, record, unsigned};
 
 pub const TOPIC: [u8; 16] = [7; 16];
 
@@ -164,7 +164,6 @@ impl Change<'_> {
 
 /// A batch for each value, from this offset on, with timestamps one minute apart.
 pub fn log_from(start: i64, epoch: i32, values: &[Vec<u8>]) -> Vec<Vec<u8>> {
-    const TIME_MS: i64 = 1_767_268_800_000;
     let batch = |(value, offset): (&Vec<u8>, i64)| {
         let header = Header::new(offset, epoch, 1);
         let header = Header { time_ms: TIME_MS + 60_000 * offset, ..header };

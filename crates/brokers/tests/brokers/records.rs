@@ -1,5 +1,8 @@
 //! Encodes record batches in Kafka's format (its documentation, "Message Format").
 
+/// When the logs of a test begin, in milliseconds since 1970.
+pub const TIME_MS: i64 = 1_767_268_800_000;
+
 /// Encodes a number with seven bits per byte, as Kafka's protocol does for lengths and tags.
 pub fn unsigned(mut number: u64) -> Vec<u8> {
     let mut bytes = Vec::new();
@@ -41,7 +44,15 @@ pub struct Header {
 impl Header {
     pub fn new(base_offset: i64, epoch: i32, records: i32) -> Self {
         let last_delta = records - 1;
-        Self { base_offset, epoch, records, last_delta, time_ms: 0, attributes: 0, producer: -1 }
+        Self {
+            base_offset,
+            epoch,
+            records,
+            last_delta,
+            time_ms: TIME_MS,
+            attributes: 0,
+            producer: -1,
+        }
     }
 
     /// The batch with this content after its header. The checksum covers everything after itself.

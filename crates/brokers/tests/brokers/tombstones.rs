@@ -1,9 +1,9 @@
 //! A missing last value is a loss only if no tombstone of its key can have expired.
 
 use crate::cluster::{CONTROLLER_LOG, Cluster};
-use crate::compaction::{configure, set_policy};
+use crate::compaction::{configure, set_policy, two};
 use crate::metadata::{self, Partition, TOPIC, broker_config, cleanup_policy, topic_config};
-use crate::records::{Header, keyed, record};
+use crate::records::{Header, TIME_MS, keyed, record};
 use highwater_brokers::Kind;
 
 const MINUTE: &str = "60000";
@@ -12,7 +12,7 @@ const DAY: &str = "86400000";
 /// Only broker 2 has the record at offset 0. Both have records at these offsets, which are an hour younger.
 fn cluster(first: &[i64], second: &[i64]) -> Cluster {
     let later = |offset: &i64| {
-        let header = Header { time_ms: 3_600_000, ..Header::new(*offset, 0, 1) };
+        let header = Header { time_ms: TIME_MS + 3_600_000, ..Header::new(*offset, 0, 1) };
         header.with(&record(0, Some(&offset.to_be_bytes()), Some(b"value")))
     };
     let cluster = Cluster::without_topics(2);
@@ -68,6 +68,25 @@ fn an_unknown_retention_is_named() {
     let report = cluster(&[2, 3], &[2, 3]).report();
     assert_eq!(report.verdict(), "undecided");
     assert!(report.to_text(false).contains("see the brokers' log.cleaner.delete.retention.ms"));
+}
+
+#[test]
+fn equal_timestamps_do_not_rule_out_an_unknown_retention() {
+    let cluster = two(&[keyed(0, "k", Some("a"))], &[]);
+    cluster.write(2, "cleaner-offset-checkpoint", "0\n1\norders 0 8\n");
+    assert_eq!(cluster.result(), ("undecided", vec![Kind::DeletedOrLost]));
+}
+
+#[test]
+fn a_tombstone_also_expires_while_the_partition_is_idle() {
+    const TWO_HOURS: &str = "7200000";
+    for (minutes, verdict) in [(100, "violated"), (140, "undecided")] {
+        let cluster = cluster(&[2, 3], &[2, 3]);
+        // The controller writes one record a minute.
+        let others = vec![topic_config("segment.ms", Some(DAY)); minutes];
+        configure(&cluster, &[cleanup_policy("compact"), of_topic(TWO_HOURS)], &others);
+        assert_eq!(cluster.result().0, verdict);
+    }
 }
 
 #[test]
