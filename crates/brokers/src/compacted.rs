@@ -209,6 +209,7 @@ impl Cleaning {
         };
         // A tombstone that the cleaner has removed leaves a gap. Logs that end before it keep the old value.
         if holders_end < keys.dense_from {
+            // Idle time does not count here, or any loss would be excused after a wait.
             return if is_expired_at(self.latest_ms) == Some(true) {
                 Fate::Cleaned
             } else {

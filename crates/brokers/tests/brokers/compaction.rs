@@ -5,6 +5,8 @@ use crate::metadata::{self, Partition, TOPIC};
 use crate::records::{Header, TIME_MS, batch, keyed, record};
 use highwater_brokers::Kind;
 
+const DAY_MS: i64 = 24 * 60 * 60 * 1000;
+
 /// Two replicas of `orders-0` with these logs, all committed.
 pub fn two(first: &[Vec<u8>], second: &[Vec<u8>]) -> Cluster {
     let cluster = Cluster::without_topics(2);
@@ -20,7 +22,7 @@ pub fn two(first: &[Vec<u8>], second: &[Vec<u8>]) -> Cluster {
 
 /// Adds the topic's cleanup policy to the controller's log. Tombstones are kept for a day.
 pub fn set_policy(cluster: &Cluster, policy: &str) {
-    let retention = metadata::topic_config("delete.retention.ms", Some("86400000"));
+    let retention = metadata::topic_config("delete.retention.ms", Some(&DAY_MS.to_string()));
     configure(cluster, &[metadata::cleanup_policy(policy), retention], &[]);
 }
 
@@ -77,7 +79,6 @@ fn deleted_keys_may_be_missing() {
 /// A broker that was down for longer than `delete.retention.ms` never receives the deletion, and keeps the value.
 #[test]
 fn a_value_on_one_replica_was_deleted_or_lost() {
-    const DAY_MS: i64 = 24 * 60 * 60 * 1000;
     for (age_ms, expected) in [
         (DAY_MS, ("violated", vec![Kind::CommittedBatches])),
         (DAY_MS + 1, ("undecided", vec![Kind::DeletedOrLost])),
@@ -88,8 +89,7 @@ fn a_value_on_one_replica_was_deleted_or_lost() {
         for broker in 1..=2 {
             cluster.write_log_from(8, broker, "orders-0", std::slice::from_ref(&last));
         }
-        let retention = metadata::topic_config("delete.retention.ms", Some(&DAY_MS.to_string()));
-        configure(&cluster, &[metadata::cleanup_policy("compact"), retention], &[]);
+        set_policy(&cluster, "compact");
         assert_eq!(cluster.result(), expected);
         let text = cluster.report().to_text(false);
         assert!(text.contains(r#"; the key at offset 0 is "k""#), "{text}");

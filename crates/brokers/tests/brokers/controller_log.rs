@@ -176,6 +176,7 @@ fn controllers_that_have_the_same_log_are_compared() {
 /// The files in `corpus/brokers/`: three brokers. The third was elected while it was out of sync, and has other values
 /// at committed offsets.
 fn sample() -> Vec<(&'static str, Vec<u8>)> {
+    // The stored batches have the timestamp 0.
     let batch = |offset, epoch, records, content: &[u8]| {
         Header { time_ms: 0, ..Header::new(offset, epoch, records) }.with(content)
     };
