@@ -31,11 +31,11 @@ fn every_test_file_is_run() {
         "all",
         "features",
         "generated",
+        "interface",
         "main",
         "own_lab",
         "own_models",
         "quick",
-        "released",
         "support",
     ];
     let [main, all] =
@@ -53,9 +53,7 @@ fn every_test_file_is_run() {
 /// The dependencies of each crate, without the common prefix.
 fn dependencies() -> BTreeMap<String, BTreeSet<String>> {
     let crates = ["crates", "models"].into_iter().flat_map(|folder| files(project(folder)));
-    // These two only keep released names.
-    let is_alias = |folder: &PathBuf| folder.ends_with("dynamic") || folder.ends_with("validate");
-    let crates = crates.filter(|folder| folder.is_dir() && !is_alias(folder));
+    let crates = crates.filter(|folder| folder.is_dir());
     let manifests = crates.chain([".", "invariants"].map(project));
     let of_manifest = |folder: PathBuf| {
         let text = fs::read_to_string(folder.join("Cargo.toml")).unwrap();

@@ -9,5 +9,6 @@ mod nodes;
 mod property_test;
 mod search;
 mod smoke;
+mod stored;
 
 use highwater_tests as support;

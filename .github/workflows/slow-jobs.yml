@@ -49,9 +49,4 @@ jobs:
     steps:
       - uses: actions/checkout@v7
 
-      - uses: actions/setup-python@v6
-        if: matrix.job == 'older-python'
-        with:
-          python-version: "3.11"
-
       - run: bash .ci/run ${{ matrix.job }}

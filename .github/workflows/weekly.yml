@@ -52,7 +52,6 @@ jobs:
           - run kafka
           - run msrv
           - run older-kafka
-          - run older-python
           - run package
           - run real-code
           - run workflows
@@ -87,11 +86,6 @@ jobs:
           path: fuzz/corpus
           key: fuzz-corpus-parsers-${{ github.run_id }}
           restore-keys: fuzz-corpus-parsers-
-
-      - uses: actions/setup-python@v6
-        if: matrix.job == 'run older-python'
-        with:
-          python-version: "3.11"
 
       - run: bash .ci/${{ matrix.job }}
         env:

@@ -16,6 +16,7 @@ mod generator_coverage;
 mod generator_seeds;
 mod golden_runs;
 mod guarantees;
+mod hands_on_example;
 mod hardened;
 mod hw_per_node;
 mod incremental_checks;

@@ -4,7 +4,7 @@ use crate::support::files::project;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-/// All files of the project, without build output and the programs of earlier releases.
+/// All files of the project, without build output.
 fn files(folder: &Path) -> Vec<PathBuf> {
     let mut all = Vec::new();
     for entry in fs::read_dir(folder).unwrap().map(Result::unwrap) {
@@ -13,7 +13,7 @@ fn files(folder: &Path) -> Vec<PathBuf> {
             all.push(entry.path());
         } else if entry.file_type().unwrap().is_dir()
             && (name == ".ci" || !name.starts_with('.'))
-            && !["target", "node_modules", "released"].contains(&&*name)
+            && !["target", "node_modules"].contains(&&*name)
         {
             all.extend(files(&entry.path()));
         }

@@ -57,7 +57,10 @@ def test_a_hw_that_falls_at_an_election_is_found(shell, blocks, tmp_path):
     assert "the partition's HW went back" in shell(1, blocks["clean"])
 
 
-def test_the_released_example_stays_clean(shell, blocks, examples, tmp_path):
-    released = examples.parents[1] / "tests/released/libraries/ef290e4c/examples/python"
-    shutil.copy(released / "traced_cluster.py", tmp_path)
+def test_the_hw_of_each_leader_is_clean_too(shell, blocks, tmp_path):
+    file = tmp_path / "traced_cluster.py"
+    text = file.read_text().replace('"tells_commits": True,', "")
+    text = text.replace('emit("commit", ', 'emit("hw", node=cluster.leader, ')
+    assert "tells_commits" not in text and '"commit"' not in text
+    file.write_text(text)
     assert shell(0, blocks["seeds"]).count("\nclean: ") == 20

@@ -1,3 +1,0 @@
-//! Keeps manifests working that name this package. Depend on `highwater-registry` instead.
-
-pub use highwater_registry::any::*;

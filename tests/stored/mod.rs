@@ -1,0 +1,4 @@
+//! Files that releases have stored open whole. Do not edit them. `.ci/stored-nodes` replays those in `nodes/`.
+
+mod findings;
+mod nights;
