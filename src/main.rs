@@ -15,7 +15,7 @@ fn main() -> ExitCode {
             "highwater",
             "A property-based model checker and fuzzer for Kafka-style ISR replication",
         )
-        .register_all(highwater_isr::registrations())
+        .register(highwater_isr::registration())
         .register(isr_fetch::registration())
         .register(isr_distributed::registration())
         .register_all(highwater_kafka::registrations())

@@ -76,7 +76,7 @@ fn true_properties_are_clean_and_add_no_states() {
 /// The report shows what is forwarded: the generator, shrinking, pictures and the preventing rule.
 #[test]
 fn a_built_in_violation_is_reported_as_without_properties() {
-    let built_in = violation(&Lab::new().register_all(highwater::isr::registrations()));
+    let built_in = violation(&Lab::new().register(highwater::isr::registration()));
     assert_eq!(violation(&lab(IsrModel::default())), built_in);
 }
 

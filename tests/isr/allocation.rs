@@ -8,7 +8,7 @@ use highwater::invariants::{GENERAL, KeyId, NodeId, ValueId};
 use highwater::isr::{AckLevel, Generator, IsrModel, Operation, ReadLevel, Rules, Variant};
 use highwater::kip::{KipModel, Preset};
 use highwater::model::{Checked, Model};
-use highwater::run::{Room, Run};
+use highwater::run::{Run, RunBuffers};
 use std::alloc::{GlobalAlloc, Layout, System};
 use std::cell::Cell;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -59,7 +59,7 @@ fn the_counter_counts() {
 
 #[test]
 fn checked_writes_allocate_nothing() {
-    let (model, mut room) = (IsrModel::default(), Room::default());
+    let (model, mut room) = (IsrModel::default(), RunBuffers::default());
     let levels = [AckLevel::AllIsr, AckLevel::Leader];
     let read = Operation::Read { key: KeyId(0), level: ReadLevel::Linearizable, node: None };
     let mut run = || {

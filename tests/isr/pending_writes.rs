@@ -7,6 +7,7 @@ use highwater::isr::{
     AckLevel, GroupBuilder, IsrEvent, IsrGroup, Trace, TraceEvent, WriteReason, WriteResult,
     WriteTicket,
 };
+use highwater_sim::Told;
 
 /// Three nodes with `min.insync.replicas` 2, none of which leaves the ISR for lag.
 fn patient() -> GroupBuilder {

@@ -9,7 +9,6 @@ mod initial_states;
 mod new_operation;
 mod nodes;
 mod nondeterminism;
-mod own_expander;
 mod panics;
 mod pictures;
 mod properties;

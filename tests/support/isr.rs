@@ -8,6 +8,7 @@ use highwater::isr::{
 use highwater::model::Model;
 use highwater::scenario::ScenarioFile;
 use highwater::search::{Campaign, Results, Stop};
+use highwater_sim::Told;
 use std::collections::BTreeMap;
 use std::ops::Range;
 use std::path::Path;

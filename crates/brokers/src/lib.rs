@@ -30,8 +30,6 @@ mod text;
 mod topics;
 
 pub use batch::{Batch, HEADER_BYTES};
-#[doc(hidden)]
-pub use finding::FileOffset as Place;
 pub use finding::{FileOffset, Finding, Kind};
 pub use folder::{Folder, NotAFolder, PartitionName};
 pub use metadata::{Life, Moment, RECORD_TYPES, RecordType};

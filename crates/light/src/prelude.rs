@@ -2,8 +2,6 @@
 
 pub use crate::collections::{List, Map, Set};
 pub use crate::lab::Lab;
-#[doc(hidden)]
-pub use crate::live::Lively;
 pub use crate::live::{
     Fairness, Liveness, Promise, always_eventually, eventually, eventually_always,
     eventually_every_step, leads_to, leads_to_each, strongly, weakly,

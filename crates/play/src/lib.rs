@@ -27,9 +27,3 @@ pub use report::{Played, Stage, Verdict};
 #[doc(hidden)]
 pub use run::play_with_account;
 pub use run::{Request, play, play_in};
-
-// Released names.
-#[doc(hidden)]
-pub use {
-    Campaign as Hunt, CampaignResult as Hunted, DriverError as Trouble, PlayOptions as Manner,
-};

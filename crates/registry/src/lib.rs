@@ -4,12 +4,6 @@
 pub mod any;
 pub mod plan;
 
-/// The released name of [`LivenessChecks`].
-#[doc(hidden)]
-pub use LivenessChecks as Living;
-/// The released name of [`Registration`].
-pub use Registration as Guest;
-
 use crate::any::{AnyCodec, AnyModel};
 use crate::plan::{Plan, Playable, Unplayable, by_operations};
 use highwater_engine::explore::{Bounds, Checkpoint};
@@ -189,16 +183,6 @@ impl<M: Checked> Registration<M> {
         Self { codec: Box::new(codec), targets, ..self }
     }
 
-    /// The former name of [`Registration::with_liveness`].
-    #[doc(hidden)]
-    #[must_use]
-    pub fn lively(self) -> Self
-    where
-        M: Liveness,
-    {
-        self.with_liveness()
-    }
-
     /// Enables `live`, for a model with liveness properties.
     #[must_use]
     pub fn with_liveness(self) -> Self
@@ -294,30 +278,6 @@ impl<M: Checked> Registration<M> {
             }),
             golden: self.golden,
         }
-    }
-}
-
-/// Released names.
-#[doc(hidden)]
-impl<M: Checked> Registration<M> {
-    #[must_use]
-    pub fn says(self, statement: impl Into<String>) -> Self {
-        self.with_description(statement)
-    }
-
-    #[must_use]
-    pub fn of(self, family: &'static str) -> Self {
-        self.with_family(family)
-    }
-
-    #[must_use]
-    pub fn strictly(self, strict: M) -> Self {
-        self.with_strict_variant(strict)
-    }
-
-    #[must_use]
-    pub fn like<R: Reference>(self) -> Self {
-        self.with_reference::<R>()
     }
 }
 

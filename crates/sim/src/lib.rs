@@ -5,7 +5,6 @@
 //! protocols.
 
 mod bytes;
-mod compat;
 mod detail;
 mod events;
 mod fault;
@@ -31,13 +30,8 @@ mod scenario_names;
 mod story;
 mod tables;
 mod trace;
-#[doc(hidden)]
-pub mod unstable;
 
 pub use bytes::Bytes;
-#[doc(hidden)]
-#[allow(deprecated)]
-pub use compat::{RuleSet, kernel_details, kernel_kind, record, tell_kernel};
 pub use detail::{Detail, object_of};
 #[doc(hidden)]
 pub use events::written;
@@ -64,8 +58,6 @@ pub use rules::{Parameter, ProtocolRule, Rules, VARIANTS, Variant};
 pub use scenario_names::ScenarioNames;
 pub use story::{CRASHES, DELIVERY, IS_CUT_OFF, IS_REACHABLE, LINKS, RESTARTS, SYNCED, draw_links};
 pub use trace::{Carried, Told, Trace, TraceEvent, TraceRecord};
-#[doc(hidden)]
-pub use {names::has_duplicates as has_twins, round_robin::RoundRobin as InTurn};
 
 use highwater_invariants::{AckLevel, ReadLevel};
 

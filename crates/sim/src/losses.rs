@@ -29,7 +29,8 @@ pub fn report(ledger: &Ledger, names: &impl Names, notices: &mut Notices) {
     report_in_words(ledger, &in_words, notices);
 }
 
-pub(crate) fn report_in_words(
+/// Like [`report`], with the caller's words for each lost write.
+pub fn report_in_words(
     ledger: &Ledger,
     in_words: &dyn Fn(Offset, Entry) -> String,
     notices: &mut Notices,

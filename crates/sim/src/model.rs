@@ -77,7 +77,7 @@ macro_rules! log_model {
             &CLASSES
         }
 
-        fn says_of_class(_class: Class) -> &'static str {
+        fn describe_class(_class: Class) -> &'static str {
             $lossy
         }
 

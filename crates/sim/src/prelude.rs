@@ -3,12 +3,12 @@
 pub use crate::{
     ByName, ByNumber, CRASHES, Carried, ClusterNames, DELIVERY, Detail, EntryId, Fault, FaultKind,
     Field, FieldVisitor, GoldenCluster, Granted, Group, GroupCluster, HasFields, History, Hosts,
-    IS_CUT_OFF, IS_REACHABLE, InLog, InTurn, Index, KEYS_MAX, News, Numbered, OF_NETWORK, Offers,
-    PerNode, RESTARTS, ReadAnswer, Refusal, RoundRobin, Rules, SYNCED, Trace, TraceNames, VARIANTS,
-    Variant, answers, branches, cluster_model, configuration, count_nodes, details, events,
-    group_model, group_requests, has_duplicates, has_fields, has_twins, joined, log_model,
-    node_in_words, node_name, number, number_of, object, offer, only_known, only_links, parameters,
-    profiles, properties, renamed, rules, settings, state, value_name, without_node,
+    IS_CUT_OFF, IS_REACHABLE, InLog, Index, KEYS_MAX, News, Numbered, OF_NETWORK, Offers, PerNode,
+    RESTARTS, ReadAnswer, Refusal, RoundRobin, Rules, SYNCED, Trace, TraceNames, VARIANTS, Variant,
+    answers, branches, cluster_model, configuration, count_nodes, details, events, group_model,
+    group_requests, has_duplicates, has_fields, joined, log_model, node_in_words, node_name,
+    number, number_of, object, offer, only_known, only_links, parameters, profiles, properties,
+    renamed, rules, settings, state, value_name, without_node,
 };
 pub use highwater_engine::model::{
     BRANCHES_MAX, BadOperation, BadParameter, Class, Identity, Kind, Model, Operation, Outcome,

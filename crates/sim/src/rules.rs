@@ -57,7 +57,7 @@ pub trait ProtocolRule: Copy + Send + Sync + 'static {
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Rules<R> {
     pub(crate) variant: Variant,
-    /// A bit for each enabled rule of `R`. Higher bits are the disabled rules of a longer list: see [`Self::relisted`].
+    /// A bit for each enabled rule of `R`.
     pub(crate) on: u32,
     pub(crate) of: PhantomData<R>,
 }
@@ -71,6 +71,7 @@ impl<R: ProtocolRule> Default for Rules<R> {
 impl<R: ProtocolRule> Rules<R> {
     /// All rules of a variant.
     pub const fn of(variant: Variant) -> Self {
+        const { assert!(R::ALL.len() <= u32::BITS as usize, "too many rules: widen `Rules::on`") };
         let (mut on, mut place) = (0, 0);
         while place < R::ALL.len() {
             let is_in_place = matches!(variant, Variant::Hardened) || R::ALL[place].3;
@@ -95,24 +96,6 @@ impl<R: ProtocolRule> Rules<R> {
     #[must_use]
     pub fn without(self, rule: R) -> Self {
         Self { on: self.on & !(1 << rule.number()), ..self }
-    }
-
-    /// The same variant and disabled rules for the list `L`. One of `R` and `L` must begin with the other.
-    ///
-    /// A released list cannot grow, so its model keeps later rules in a longer, private list. Converting to the shorter
-    /// list and back loses nothing.
-    #[doc(hidden)]
-    #[inline]
-    pub const fn relisted<L: ProtocolRule>(self) -> Rules<L> {
-        const fn only_in_one<R: ProtocolRule, L: ProtocolRule>(variant: Variant) -> u32 {
-            Rules::<R>::of(variant).on ^ Rules::<L>::of(variant).on
-        }
-        const { assert!(L::ALL.len() <= u32::BITS as usize, "too many rules: widen `Rules::on`") };
-        let only_in_one = match self.variant {
-            Variant::Published => const { only_in_one::<R, L>(Variant::Published) },
-            Variant::Hardened => const { only_in_one::<R, L>(Variant::Hardened) },
-        };
-        Rules { variant: self.variant, on: self.on ^ only_in_one, of: PhantomData }
     }
 
     /// The rules of the variant that are disabled.

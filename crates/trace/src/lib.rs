@@ -34,8 +34,6 @@ mod write_ids;
 pub use across::{Across, Contradiction, across, across_with_doubt};
 pub use by_pictures::ByPictures;
 pub use ending::{Ending, Fit, FitLimits, Found};
-#[doc(hidden)]
-pub use file::FileLine as Place;
 pub use file::{FileLine, Trace, TraceError, TraceFile, written};
 #[doc(hidden)]
 pub use gaps::Gaps;
@@ -49,10 +47,3 @@ pub use record::record;
 pub use recorder::Recorder;
 pub use search::{fit, fit_within};
 pub use traced::{ByEvents, Traced, Tracer};
-
-/// The released name of [`TraceNames`].
-#[doc(hidden)]
-pub use TraceNames as Called;
-/// The released name of [`Tracer`].
-#[doc(hidden)]
-pub use Tracer as Scribe;

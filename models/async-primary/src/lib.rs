@@ -7,7 +7,6 @@
 #![doc = include_str!("PROTOCOL.md")]
 
 mod apply;
-mod compat;
 mod configuration;
 mod events;
 mod identity;
@@ -33,14 +32,9 @@ use panel::in_words;
 use state::{BacklogEntry, Image, Replica, State};
 
 pub use apply::Answer as AsyncPrimaryAnswer;
-#[doc(hidden)]
-#[allow(deprecated)]
-pub use compat::{Guards, Recorder, Refusal, Trace, TraceEvent};
 pub use configuration::{AsyncPrimaryConfiguration, Settings as AsyncPrimarySettings};
 pub use events::{Event as AsyncPrimaryEvent, RejectReason};
 pub use highwater_sim::{Fault as ConfigurationError, Variant};
-#[doc(hidden)]
-pub use model::registration as guest;
 pub use model::{AsyncPrimaryModel, registration};
 pub use operation::Op as AsyncPrimaryOperation;
 pub use packet::{EntryMode, ShownPacket};
@@ -52,6 +46,4 @@ pub use state::{AsyncPrimaryTrace, ReplicationId, State as AsyncPrimaryState, Sy
 /// The imports that all submodules share.
 mod prelude {
     pub(crate) use super::*;
-    // The crate exports deprecated types of these names.
-    pub(crate) use highwater_sim::{Refusal, Trace};
 }

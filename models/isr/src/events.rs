@@ -113,10 +113,6 @@ pub trait Recorder: KernelTrace<ShownPayload> {
     /// Records an event of replication. Called only if [`KernelTrace::is_on`].
     fn isr(&mut self, _tick: Tick, _event: IsrEvent) {}
 
-    /// Turns recording on. The deprecated constructors call it, because their callers pass `Trace::default()`.
-    #[doc(hidden)]
-    fn start_recording(&mut self) {}
-
     /// Receives an event for checkers.
     #[inline]
     fn observe(&mut self, _event: Event, _partition: &Partition) {}
@@ -130,12 +126,6 @@ pub trait Recorder: KernelTrace<ShownPayload> {
 impl Recorder for Untraced {}
 
 impl Recorder for Trace {
-    fn start_recording(&mut self) {
-        if !self.is_on() {
-            *self = Self::recording();
-        }
-    }
-
     fn isr(&mut self, tick: Tick, event: IsrEvent) {
         self.tell(tick, event);
     }

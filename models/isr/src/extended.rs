@@ -96,7 +96,7 @@ impl<P: IsrProperties> Model for Extended<P> {
     forward! {
         fn usual_bounds() -> &'static str;
         fn classes() -> &'static [&'static str];
-        fn says_of_class(class: Class) -> &'static str;
+        fn describe_class(class: Class) -> &'static str;
         fn class(operation: &Operation) -> Class;
         fn branches() -> &'static [&'static str];
         fn reached(state: &Partition) -> u64;

@@ -7,9 +7,6 @@ use highwater_fuzzing::{self as fuzz, Bug, Codec, Fuzzed, MODEL_VARIABLE};
 use highwater_sim::Variant;
 use std::cell::RefCell;
 
-#[doc(hidden)]
-pub use crate::compat::differential;
-
 /// The format of [`crate::fuzz_input`], which includes configuration and rules.
 #[derive(Clone, Copy, Debug)]
 pub struct IsrBytes;

@@ -184,7 +184,6 @@ impl<R: Recorder> IsrGroup<R> {
     ) -> Result<Result<WriteResult, WriteTicket>, IsrError> {
         let (key, value) = (self.key(key.as_ref())?, self.value(value.as_ref())?);
         let submission = self.partition.submit(key, value, ack, &mut self.recorder);
-        // Programs match on this released form.
         Ok(match self.named(submission)? {
             Submission::Answered(answer) => Ok(answer),
             Submission::Pending(ticket) => Err(ticket),

@@ -10,7 +10,6 @@
 mod branch;
 mod checks;
 mod cluster;
-mod compat;
 mod encode;
 mod error;
 mod events;
@@ -37,11 +36,6 @@ pub mod strategy;
 
 pub use branch::Branch;
 pub use cluster::GoldenGroup;
-#[doc(hidden)]
-#[allow(deprecated)]
-pub use compat::{
-    Branches, GroupConfiguration, Guards, Limits, NamedNodes, ReadAnswer, TraceRecord, WriteAnswer,
-};
 pub use error::IsrError;
 pub use events::{IsrEvent, Observed, Recorder, RejectReason, Trace, TraceEvent};
 pub use extended::{Extended, IsrProperties};
@@ -59,21 +53,5 @@ pub use protocol::partition::Partition;
 pub use protocol::payload::ShownPayload;
 pub use protocol::pending::WriteReason;
 pub use protocol::state::CatchUpMode;
-#[doc(hidden)]
-pub use registration::registration as guest;
 pub use registration::{TARGETS, registration};
 pub use settings::{ConfigurationError, GroupBuilder, Settings};
-
-// The released path of everything above is `highwater_isr::isr`.
-#[doc(hidden)]
-pub extern crate self as isr;
-
-/// The model of this crate for a lab. Inline, so that only programs which call it compile its engines.
-#[doc(hidden)]
-#[inline]
-pub fn registrations() -> Vec<highwater_registry::Registration<highwater_registry::any::AnyModel>> {
-    vec![registration().into_any()]
-}
-
-#[doc(hidden)]
-pub use registrations as guests;

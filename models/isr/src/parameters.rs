@@ -1,6 +1,6 @@
 //! The parameters and the rules of a partition.
 
-use crate::protocol::guards::AnyGuard;
+use crate::Guard;
 use crate::{ConfigurationError, Hw, IsrModel, Offers, Reads, Rules};
 use highwater_engine::model::{BadParameter, Parameter, Rule, Scope};
 use highwater_sim::{NUMBER_MAX, ScenarioNames, Variant, parameters};
@@ -154,22 +154,22 @@ pub(super) fn complete(model: &mut IsrModel) -> Result<(), BadParameter> {
 
 /// A rule for each guard.
 pub(super) fn rules() -> Vec<Rule<IsrModel>> {
-    let rule = |&guard: &AnyGuard| {
+    let rule = |&guard: &Guard| {
         let is_on = move |model: &IsrModel| {
-            let (hw, guards) = (model.settings.rules.hw, model.settings.rules.all_guards());
+            let (hw, guards) = (model.settings.rules.hw, model.settings.rules.guards);
             // With `known-per-node`, a node learns only from packets that match its log, so `ApplyMatching` is not
             // needed.
-            let is_needed = hw == Hw::Shared || guard != AnyGuard::ApplyMatching;
+            let is_needed = hw == Hw::Shared || guard != Guard::ApplyMatching;
             let is_known = is_needed && highwater_sim::Rules::of(guards.variant()).has(guard);
             is_known.then(|| guards.has(guard))
         };
         let switch_off = move |model: &mut IsrModel| {
-            model.settings.rules = model.settings.rules.without_any(guard);
+            model.settings.rules = model.settings.rules.without(guard);
         };
         let path = guard.place();
         let catcher = guard.catcher().name();
         let note = format!("models/isr/src/protocol/{path}; without it: {catcher}");
         Rule::of(guard.name(), guard.statement(), is_on, switch_off).noting(note)
     };
-    AnyGuard::ALL.iter().map(rule).collect()
+    Guard::ALL.iter().map(rule).collect()
 }

@@ -17,6 +17,3 @@ pub fn registrations() -> Vec<Registration<AnyModel>> {
         .chain([kip::async_isr().into_any(), apache::registration().into_any()])
         .collect()
 }
-
-#[doc(hidden)]
-pub use registrations as guests;

@@ -23,7 +23,6 @@
 mod apply;
 mod clients;
 mod cluster;
-mod compat;
 mod configuration;
 mod election;
 mod events;
@@ -55,17 +54,12 @@ use panel::in_words;
 pub use apply::Answered;
 pub use clients::Ticket;
 pub use cluster::{GoldenRaft, RaftCluster};
-#[doc(hidden)]
-#[allow(deprecated)]
-pub use compat::{Host, News, Sign, Trace, TraceEvent};
 pub use configuration::{RaftConfiguration, Settings as RaftSettings};
 pub use events::{Event as RaftEvent, Reason};
 pub use group::{Member, RaftGroup, RaftGroup as RaftState, RaftTrace, Role};
 pub use highwater_sim::{EntryId, Fault as RaftConfigurationError, Index, Variant as RaftVariant};
 pub use history::{Entry, History, Said, Term, Write};
 pub use message::{Append, Appended, Message, ReadContext, ShownMessage};
-#[doc(hidden)]
-pub use model::registration as guest;
 pub use model::{RaftModel, registration, sequences};
 pub use operation::Op as RaftOperation;
 pub use promises::Promises;
@@ -76,6 +70,4 @@ pub use timeouts::Timeouts;
 /// The imports that all submodules share.
 mod prelude {
     pub(crate) use super::*;
-    // The crate exports deprecated types of these names.
-    pub(crate) use highwater_sim::{News, Trace};
 }

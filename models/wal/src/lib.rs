@@ -7,7 +7,6 @@
 #![doc = include_str!("PROTOCOL.md")]
 
 mod apply;
-mod compat;
 mod configuration;
 mod events;
 mod ghost;
@@ -37,15 +36,10 @@ use panel::in_words;
 use payload::{Content, Payload, encoded};
 
 pub use apply::{Answer as WalAnswer, WalWritten};
-#[doc(hidden)]
-#[allow(deprecated)]
-pub use compat::{WalError, WalRecorder, WalServed, WalState, WalTraceEvent};
 pub use configuration::{Settings as WalSettings, WalConfiguration};
 pub use events::{Event as WalEvent, WalRejectReason};
 pub use group::{WalGroup, WalNode, WalSyncMode, WalTrace};
 pub use highwater_sim::{Fault as WalConfigurationError, Offers, Variant as WalVariant};
-#[doc(hidden)]
-pub use model::registration as guest;
 pub use model::{WalModel, registration};
 pub use operation::{Op as WalOperation, WalAck};
 pub use payload::ShownPayload;

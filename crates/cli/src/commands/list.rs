@@ -188,7 +188,10 @@ fn rows_of<M: Checked>(registered: &Registration<M>, what: Listing) -> Vec<Row> 
             let classes = classes.map(|(number, class)| {
                 row(
                     class,
-                    &format!("explore --operations only: {}", (facts.says_of_class)(Class(number))),
+                    &format!(
+                        "explore --operations only: {}",
+                        (facts.describe_class)(Class(number))
+                    ),
                 )
             });
             kinds.chain(classes).collect()

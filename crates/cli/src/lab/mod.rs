@@ -63,8 +63,6 @@ pub(crate) mod start;
 pub(crate) mod workers;
 
 pub use exit::{Exit, Failed};
-#[doc(hidden)]
-pub use highwater_registry::Guest;
 pub use highwater_registry::Registration;
 pub use options::thread_pool;
 pub use output::{print, print_json, width};

@@ -75,27 +75,6 @@ impl Lab {
         self
     }
 
-    /// The former name of [`Lab::model_with_liveness`].
-    #[doc(hidden)]
-    #[must_use]
-    pub fn lively<M: Checked + Liveness>(self, model: M) -> Self {
-        self.model_with_liveness(model)
-    }
-
-    /// The former name of [`Lab::register`].
-    #[doc(hidden)]
-    #[must_use]
-    pub fn guest<M: Checked>(self, model: Registration<M>) -> Self {
-        self.register(model)
-    }
-
-    /// The former name of [`Lab::register_all`].
-    #[doc(hidden)]
-    #[must_use]
-    pub fn guests(self, models: impl IntoIterator<Item = Registration<AnyModel>>) -> Self {
-        self.register_all(models)
-    }
-
     /// Adds a command.
     #[must_use]
     pub fn command<C: Command>(mut self) -> Self {

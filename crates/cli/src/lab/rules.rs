@@ -187,7 +187,7 @@ fn in_variant(model: &AnyModel, variant: &str) -> Result<AnyModel, Failed> {
         let mut model = model.clone();
         return parameter.set_text(&mut model, variant).map(|()| model).map_err(failed);
     }
-    let (variants, name) = (model.mended(), model.name());
+    let (variants, name) = (model.corrected_variants(), model.name());
     if let Some(found) = variants.iter().find(|it| it.name() == variant) {
         return Ok(found.clone());
     }

@@ -185,16 +185,12 @@ impl<'e, M: Checked> ExploreReport<'e, M> {
         self.names(self.explored.counts.undecided, |_| true)
     }
 
-    /// Whether the verdict relies on an audit.
-    fn needs_audit(&self) -> bool {
-        let Explored { extent, unsound, .. } = self.explored;
-        *extent == Extent::Exhausted && unsound.is_none() && self.overlooks().is_none()
-    }
-
     /// Number of audited states, if all were visited and the audit has passed.
     fn audited(&self) -> Option<u64> {
-        let has_audit = || self.exploration.model.expander(self.exploration).has_audit();
-        (self.needs_audit() && has_audit()).then(|| self.explored.audited())
+        let Explored { extent, unsound, .. } = self.explored;
+        let is_audited =
+            *extent == Extent::Exhausted && unsound.is_none() && self.overlooks().is_none();
+        is_audited.then(|| self.explored.audited())
     }
 }
 

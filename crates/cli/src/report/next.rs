@@ -40,7 +40,7 @@ fn fixing_options<M: Checked>(finding: &ScenarioFile<M>, picture: &Picture) -> O
     let with_rules = rules.iter().try_fold(model.clone(), |it, rule| with_rule(&it, rule).ok());
     let with_rules =
         with_rules.map(|it| (format!("--with {}", shell_quoted(&rules.join(","))), it));
-    let variants = model.mended().into_iter().filter_map(|corrected| {
+    let variants = model.corrected_variants().into_iter().filter_map(|corrected| {
         let other_name = Some(corrected.name()).filter(|&name| name != model.name());
         let variant = variant_of(&corrected).or(other_name.map(str::to_owned))?;
         Some((format!("--{VARIANT} {variant}"), corrected))

@@ -58,8 +58,6 @@ pub use lasso::{Asked, fair_component};
 pub use outcome::Kept;
 #[doc(hidden)]
 pub use outcome::names_of;
-#[doc(hidden)]
-pub use promise::Liveness as Lively;
 pub use promise::{
     Liveness, Promise, always_eventually, eventually, eventually_always, eventually_every_step,
     leads_to, leads_to_each,

@@ -101,7 +101,8 @@ pub fn with_rule<M: Model>(model: &M, name: &str) -> Result<M, BadParameter> {
         return Err(BadParameter::new(name, format!("{title} has no rule {name:?}; {expected}")));
     };
     let is_on = |rule: &Rule<M>, model: &M| rule.is_on(model) == Some(true);
-    let mut variants = [rule.enabled_in(model.clone())].into_iter().chain(model.mended());
+    let mut variants =
+        [rule.enabled_in(model.clone())].into_iter().chain(model.corrected_variants());
     let Some(corrected) = variants.find(|variant| is_on(rule, variant)) else {
         return Err(BadParameter::new(name, format!("{name} cannot be enabled in {title}")));
     };

@@ -13,7 +13,7 @@ pub struct Facts {
     /// Names of the classes of operations, by number.
     pub classes: &'static [&'static str],
     /// The description of a class that is not a kind of operation.
-    pub says_of_class: fn(Class) -> &'static str,
+    pub describe_class: fn(Class) -> &'static str,
     /// Names of the branches of the protocol, by number.
     pub branches: &'static [&'static str],
     /// The default bounds of an exploration.
@@ -40,7 +40,7 @@ impl Facts {
             kinds,
             statements: M::Operation::statements(),
             classes: M::classes(),
-            says_of_class: M::describe_class,
+            describe_class: M::describe_class,
             branches: M::branches(),
             usual_bounds: M::usual_bounds(),
             former_formats: M::former_formats(),

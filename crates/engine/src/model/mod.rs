@@ -164,12 +164,6 @@ pub trait Model: Clone + Debug + Send + Sync + 'static {
         vec![corrected]
     }
 
-    /// The former name of [`Model::corrected_variants`]. Engines call this one, so a model may override either.
-    #[doc(hidden)]
-    fn mended(&self) -> Vec<Self> {
-        self.corrected_variants()
-    }
-
     /// Adapts a state that was reached under other rules. Needed only if states contain rules.
     fn take_over(&self, state: &mut Self::State) {
         let _ = state;
@@ -273,12 +267,6 @@ pub trait Model: Clone + Debug + Send + Sync + 'static {
 
     /// A description, in one sentence, of a class that is not a kind of operations.
     fn describe_class(class: Class) -> &'static str {
-        Self::says_of_class(class)
-    }
-
-    /// The former name of [`Model::describe_class`].
-    #[doc(hidden)]
-    fn says_of_class(class: Class) -> &'static str {
         let _ = class;
         ""
     }

@@ -26,8 +26,7 @@ pub struct Remedy<M> {
 /// Finds rules that would have prevented a violation. Returns each rule that suffices alone or, if none does, a minimal
 /// set of rules. Empty if no corrected variant of the model prevents it.
 pub fn remedies<M: Checked>(scenario: &Scenario<M>, failure: &Failure) -> Vec<Remedy<M>> {
-    // The model may override the former name of `corrected_variants`.
-    let mut cases = scenario.model.mended().into_iter().map(|corrected| Case {
+    let mut cases = scenario.model.corrected_variants().into_iter().map(|corrected| Case {
         scenario,
         property: failure.property(),
         corrected,

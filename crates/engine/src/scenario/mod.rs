@@ -72,8 +72,6 @@ pub use json::OPERATIONS_MAX;
 pub use json::{parse_json, text_in, text_of};
 pub use location::Location;
 #[doc(hidden)]
-pub use location::Location as Place;
-#[doc(hidden)]
 pub use read::{error_at, property_named};
 #[doc(hidden)]
 pub use write::parameters_json;

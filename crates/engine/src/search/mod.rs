@@ -45,8 +45,3 @@ pub use tally::{Answers, Tally};
 #[doc(hidden)]
 pub use unseen::three_steps;
 pub use unseen::{CONFIDENCE, Seen, Unseen, violating_below};
-
-/// The former name of [`SequenceOptions`].
-#[doc(hidden)]
-#[deprecated(note = "use SequenceOptions")]
-pub type Wishes = SequenceOptions;

@@ -29,17 +29,6 @@ pub enum NetworkFault {
 pub struct NoSuchMessage;
 
 impl<P: Copy> Network<P> {
-    /// The released name of [`Network::inject`].
-    #[doc(hidden)]
-    pub fn suffer<S, T: KernelTrace<S>>(
-        &mut self,
-        fault: NetworkFault,
-        copy: impl FnOnce(P) -> P,
-        trace: &mut T,
-    ) -> Result<Option<Message<P>>, NoSuchMessage> {
-        self.inject(fault, copy, trace)
-    }
-
     /// Applies a fault; `copy` copies the payload of a duplicated message. Returns the lost message, if there is one.
     ///
     /// # Errors

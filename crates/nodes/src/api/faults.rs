@@ -8,7 +8,7 @@ use std::fmt;
 /// A property of a fault. Limits, generators and proofs ask for these.
 #[derive(Clone, Copy)]
 pub(crate) enum Attribute {
-    /// Every model has it by default. A new fault must not be usual: released models have not claimed it.
+    /// Every model has it by default. A new fault must not be usual: users' models have not claimed it.
     Usual,
     /// A search says whether it has happened.
     Reported,

@@ -43,7 +43,7 @@ use highwater_invariants::{
     Event, Evidence, Findings, Ledger, Names, PropertyId, Renaming, Selection, Stamped, Violation,
     clone_in_place,
 };
-use highwater_sim::unstable::report_losses;
+use highwater_sim::losses;
 use linearizability::Linearizability;
 use log_watch::LogWatch;
 use own::{COMMITTED_VALUES, LINEARIZABLE};
@@ -115,7 +115,7 @@ impl Checks {
             Some(value) => value.to_string(),
             None => format!("{} at offset {}", names.entry(entry), names.place(offset)),
         };
-        report_losses(log.ledger(), &in_words, notices);
+        losses::report_in_words(log.ledger(), &in_words, notices);
     }
 
     #[inline]

@@ -4,7 +4,7 @@
 use highwater_invariants::PropertyId;
 use highwater_invariants::distributed::weak_reads::OF_TRACES;
 
-/// The first number of users' properties. It must not grow, or released models could run out of numbers.
+/// The first number of users' properties. It must not grow, or users' models could run out of numbers.
 pub(crate) const FREE: usize = 23;
 
 pub(super) const ALL: [PropertyId; 7] = [

@@ -79,12 +79,6 @@ impl<D> Disk<D> {
         self.read().map_or("empty".into(), fields_of)
     }
 
-    /// The former name of [`Disk::lose`].
-    #[doc(hidden)]
-    pub fn suffer(&mut self, loss: Loss) {
-        self.lose(loss);
-    }
-
     pub fn lose(&mut self, loss: Loss) {
         match loss {
             // The writes stay in the operating system's cache, where a later power loss can still take them.

@@ -38,7 +38,7 @@ const FAILURES_MAX: u64 = 3;
 /// The configuration of generated runs.
 pub struct Campaign<'r> {
     /// The model with its mapping to real systems.
-    pub guest: &'r Registration<AnyModel>,
+    pub registration: &'r Registration<AnyModel>,
     /// The configured model.
     pub model: AnyModel,
     /// The source of scenarios; `None` to play one scenario [again](Self::again).
@@ -122,7 +122,8 @@ impl Campaign<'_> {
     ) -> Result<CampaignResult, DriverError> {
         let (system, steps) = player.greet()?;
         self.check_steps(steps.as_ref())?;
-        let (registration, left_out, downtime) = (self.guest, self.left_out, Downtime::default());
+        let (registration, left_out, downtime) =
+            (self.registration, self.left_out, Downtime::default());
         let fitter = Fitter { registration, steps, left_out, down_max, downtime };
         let mut result =
             CampaignResult { system, tally: Tally::default(), found: None, ended: None };
@@ -189,7 +190,7 @@ impl Campaign<'_> {
     /// The nodes in the model's plans. With nodes, plans can be played on any replicated system.
     fn nodes(&self) -> Vec<String> {
         let nothing = Scenario::new(self.model.clone(), Vec::new());
-        self.guest.plan(&nothing).map(|plan| plan.nodes).unwrap_or_default()
+        self.registration.plan(&nothing).map(|plan| plan.nodes).unwrap_or_default()
     }
 
     fn nothing_to_play(&self) -> DriverError {
@@ -221,7 +222,7 @@ impl Campaign<'_> {
     ) -> Result<(Played, Account), DriverError> {
         Stage::new(self).with(self, |player| {
             let (_, steps) = player.greet()?;
-            let (registration, left_out) = (self.guest, self.left_out);
+            let (registration, left_out) = (self.registration, self.left_out);
             let fitter = Fitter { registration, steps, left_out, down_max: None, downtime };
             let fitted = if left_out.is_empty() {
                 fitter.whole(scenario).map_err(DriverError::Failed)?

@@ -96,7 +96,7 @@ impl<'p> Player<'p> {
     /// The system's name, and the supported steps.
     pub(super) fn greet(&mut self) -> Result<(String, Option<BTreeSet<String>>), DriverError> {
         let nothing = Scenario::new(self.campaign.model.clone(), Vec::new());
-        let plan = self.campaign.guest.plan(&nothing).map_err(|unplayable| {
+        let plan = self.campaign.registration.plan(&nothing).map_err(|unplayable| {
             DriverError::NotStarted(format!("the model cannot be played: {}", unplayable.why))
         })?;
         let (name, run) = self.start(&plan)?;

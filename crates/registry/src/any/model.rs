@@ -104,8 +104,7 @@ forward! {
         }
 
         fn corrected_variants(&self) -> Vec<AnyModel> {
-            // The model may override the former name.
-            Model::mended(self).into_iter().map(AnyModel::new).collect()
+            Model::corrected_variants(self).into_iter().map(AnyModel::new).collect()
         }
 
         fn take_over(&self, state: &mut AnyState) {

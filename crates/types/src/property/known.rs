@@ -1,4 +1,4 @@
-//! The invariants that were released as constants of [`PropertyId`], which only this crate can define.
+//! The invariants that are constants of [`PropertyId`], which only this crate can define.
 //!
 //! This list is closed. A new invariant has its name and statement in its own file in `highwater-invariants`.
 

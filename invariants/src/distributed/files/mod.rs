@@ -6,7 +6,6 @@
 mod overview;
 mod reading;
 mod reads;
-mod released;
 mod replica;
 mod writers;
 
@@ -23,7 +22,6 @@ use crate::{INVARIANT_COUNT, InvariantId};
 #[doc(hidden)]
 pub use client_linearizability::files::read_below_answer;
 pub(crate) use overview::Overview;
-pub use released::{Told, check};
 use smallvec::SmallVec;
 use std::collections::BTreeMap;
 

@@ -13,7 +13,7 @@
 //! recent distinct value*, so that the remaining operations stay meaningful when some are removed. Keys and values are
 //! numbered in order of first use.
 //!
-//! A *later guard* is a rule of `highwater list rules` that [`Guard`] lacks. Version 1 has all later guards of its
+//! A *later guard* is one after the first 24. Version 1 has all later guards of its
 //! variant, so [`encode`] writes version 2 only if one is off. An input that disables an unknown guard is refused,
 //! because it would mean another scenario in the release that has the guard.
 //!
@@ -23,7 +23,6 @@ mod arbitrary;
 pub mod mutate;
 
 use crate::operation::OperationKind;
-use crate::protocol::guards::AnyGuard;
 use crate::{Guard, Hw, IsrModel, Operation, Reads, Rules, Settings};
 use highwater_engine::model::Operation as _;
 use highwater_engine::run::Scenario;
@@ -61,8 +60,9 @@ const DELAY_MAX: u8 = 16;
 /// Encodes a lease duration of -1, with which no lease is ever valid.
 const NO_LEASE: u8 = 255;
 
-// The two bit masks have three and four bytes.
-const _: () = assert!(Guard::ALL.len() == 24 && AnyGuard::ALL.len() <= 24 + 8 * LATER_MASK);
+/// The guards that fit into the first bit mask.
+const FIRST_GUARDS: usize = 24;
+const _: () = assert!(Guard::ALL.len() <= FIRST_GUARDS + 8 * LATER_MASK);
 
 /// Decodes a scenario from bytes.
 ///
@@ -202,7 +202,7 @@ pub(super) fn settings(numbers: [u8; NUMBERS], rules: Rules) -> Settings {
 
 /// The rules of a variant, without the guards in the bit mask `off`.
 fn rules(variant: u8, off: u64) -> Result<Rules, String> {
-    let known = AnyGuard::ALL.len();
+    let known = Guard::ALL.len();
     if off >> known != 0 {
         let number = off.ilog2() + 1;
         return Err(format!(
@@ -210,18 +210,18 @@ fn rules(variant: u8, off: u64) -> Result<Rules, String> {
         ));
     }
     let variant = Variant::ALL[usize::from(variant) % Variant::ALL.len()];
-    let off = AnyGuard::ALL.iter().filter(|&&guard| off >> guard as u32 & 1 != 0);
-    Ok(off.fold(Rules::of(variant), |rules, &guard| rules.without_any(guard)))
+    let off = Guard::ALL.iter().filter(|&&guard| off >> guard as u32 & 1 != 0);
+    Ok(off.fold(Rules::of(variant), |rules, &guard| rules.without(guard)))
 }
 
 /// The bit mask of the disabled guards.
 fn mask(rules: Rules) -> u64 {
-    rules.all_guards().disabled().map(|guard| 1 << guard as u32).sum()
+    rules.guards.disabled().map(|guard| 1 << guard as u32).sum()
 }
 
 /// Bytes before the first operation, in the canonical form of an input with these rules.
 fn header_size(rules: Rules) -> usize {
-    if mask(rules) >> Guard::ALL.len() == 0 { HEADER } else { HEADER + LATER_MASK }
+    if mask(rules) >> FIRST_GUARDS == 0 { HEADER } else { HEADER + LATER_MASK }
 }
 
 /// The canonical encoding of a scenario.
@@ -337,7 +337,7 @@ mod tests {
     use highwater_base::dice::Dice;
 
     const HARDENED: Rules = Rules::of(Variant::Hardened);
-    /// `hardened` without the first and the last [`Guard`], and a tick.
+    /// `hardened` without the first and the 24th [`Guard`], and a tick.
     const STORED: [u8; 17] = [1, 1, 0x01, 0, 0x80, 3, 0, 2, 3, 8, 1, 32, 4, 4, 0, 0, 0];
 
     /// [`STORED`] in version 2, with this mask of later guards.
@@ -348,11 +348,11 @@ mod tests {
     #[test]
     fn only_a_disabled_later_guard_needs_version_2() {
         let stored = HARDENED.without(Guard::EpochCheck).without(Guard::AdmitOnMinInsync);
-        let later = with_mask(1 << (AnyGuard::TestOnly as usize - Guard::ALL.len()));
+        let later = with_mask(1 << (Guard::TestOnly as usize - FIRST_GUARDS));
         for (bytes, rules, canonical) in [
             (&STORED[..], stored, &STORED[..]),
             (&with_mask(0), stored, &STORED),
-            (&later, stored.without_any(AnyGuard::TestOnly), &later),
+            (&later, stored.without(Guard::TestOnly), &later),
         ] {
             let input = decode(bytes).unwrap();
             assert_eq!(input.model.settings, Settings { rules, ..Settings::DEFAULTS });
@@ -363,7 +363,7 @@ mod tests {
 
     #[test]
     fn an_unknown_guard_or_a_short_mask_is_refused() {
-        let known = AnyGuard::ALL.len();
+        let known = Guard::ALL.len();
         for number in [known + 1, 56] {
             let reason = decode(&with_mask(1 << (number - 25))).unwrap_err();
             assert!(reason.starts_with(&format!("it disables rule {number}, ")), "{reason}");
@@ -374,7 +374,7 @@ mod tests {
 
     #[test]
     fn mutants_have_the_same_operations_in_both_versions() {
-        let later = HARDENED.without_any(AnyGuard::TestOnly);
+        let later = HARDENED.without(Guard::TestOnly);
         let (mut first, mut second) = (STORED.to_vec(), with_mask(0));
         for seed in 0..500 {
             let operations_max = [0, 1, 30, 30, 30][seed as usize % 5];

@@ -15,10 +15,6 @@ use highwater_engine::run::Scenario;
 use highwater_engine::search::{self, Source};
 use std::ops::RangeInclusive;
 
-#[doc(hidden)]
-#[allow(deprecated)]
-pub use crate::compat::Weights;
-
 /// A mix of operations for a purpose.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Profile {

@@ -5,9 +5,9 @@
 //!
 //! # Add a guard
 //!
-//! 1. Add a line at the end of the list below, after `@later`. Never move or remove a line, because fuzz inputs store
-//!    positions. Commands, files and [`Rules::from_name`] need nothing else.
-//! 2. Enforce it with `self.has(AnyGuard::Name)` in the file that the line names. If an invariant of the protocol's
+//! 1. Add a line at the end of the list below. Never move or remove a line, because fuzz inputs store positions.
+//!    Commands, files and [`Rules::from_name`] need nothing else.
+//! 2. Enforce it with `self.has(Guard::Name)` in the file that the line names. If an invariant of the protocol's
 //!    rules demands the same check, add the guard to its clause in `follows` of `steps.rs`.
 //! 3. Run `highwater ablate --rule NAME`, and move its finding to `corpus/regressions/hardened-without-NAME.json`. Add
 //!    the guard's row to `MATRIX` in `tests/isr/ablation.rs`, and to `docs/reference/protocols.md` if it is not
@@ -23,45 +23,32 @@ use highwater_invariants::InvariantId;
 use highwater_sim::{Variant, rules};
 use std::fmt;
 
-/// Declares [`Guard`] from the lines before `@later`, and [`AnyGuard`] from all lines.
+/// Declares [`Guard`]. Unit tests have one more, which does not fit into version 1 of fuzz inputs.
 macro_rules! guards {
-    (
-        $($name:ident, $text:literal, $published:literal, $catcher:ident, $place:literal, $statement:literal;)*
-        @later $($later:tt)*
-    ) => {
+    (@all $($name:ident, $text:literal, $published:literal, $catcher:ident, $place:literal, $statement:literal;)*) => {
         rules! {
             /// A rule that keeps the partition safe or live.
-            ///
-            /// This list does not grow. Disable a later rule of `highwater list rules` by [`Rules::from_name`].
+            #[non_exhaustive]
             pub enum Guard { $($name, $text, $published, $statement;)* }
         }
 
-        #[cfg(not(test))]
-        any_guard! { $($name, $text, $published, $catcher, $place, $statement;)* $($later)* }
-        #[cfg(test)]
-        any_guard! {
-            $($name, $text, $published, $catcher, $place, $statement;)* $($later)*
-            TestOnly, "test-only", false, Recovery, "guards.rs", "a later guard for unit tests, which nothing enforces";
-        }
-    };
-}
-
-macro_rules! any_guard {
-    ($($name:ident, $text:literal, $published:literal, $catcher:ident, $place:literal, $statement:literal;)*) => {
-        rules! {
-            /// A [`Guard`], or a later guard. It is private, so that it can grow.
-            pub(crate) enum AnyGuard { $($name, $text, $published, $statement;)* }
-        }
-
-        impl AnyGuard {
-            pub(crate) const fn catcher(self) -> InvariantId {
+        impl Guard {
+            /// An invariant that fails without the guard.
+            pub const fn catcher(self) -> InvariantId {
                 match self { $(Self::$name => InvariantId::$catcher),* }
             }
 
-            pub(crate) const fn place(self) -> &'static str {
+            /// The file in `models/isr/src/protocol/` that enforces the guard.
+            pub const fn place(self) -> &'static str {
                 match self { $(Self::$name => $place),* }
             }
         }
+    };
+    ($($rows:tt)*) => {
+        #[cfg(not(test))]
+        guards! { @all $($rows)* }
+        #[cfg(test)]
+        guards! { @all $($rows)* TestOnly, "test-only", false, Recovery, "guards.rs", "nothing enforces it"; }
     };
 }
 
@@ -115,26 +102,12 @@ guards! {
         "catch-up is repeated while a follower lacks entries for longer than the network delay";
     AdmitOnMinInsync, "admit-on-min-insync", true, MinInsyncAdmission, "client.rs",
         "an ALL_ISR write is refused, and not appended, while the ISR is below min.insync.replicas";
-    // The lines above are the released enum `Guard`, which cannot get another variant.
-    @later
-}
-
-impl Guard {
-    /// An invariant that fails without the guard.
-    pub const fn catcher(self) -> InvariantId {
-        AnyGuard::ALL[self as usize].catcher()
-    }
-
-    /// The file in `models/isr/src/protocol/` that enforces the guard.
-    pub const fn place(self) -> &'static str {
-        AnyGuard::ALL[self as usize].place()
-    }
 }
 
 /// The enabled guards, and how nodes learn the high watermark.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Rules {
-    /// The guards of a variant, without disabled ones. It also stores the later guards, but its methods omit them.
+    /// The guards of a variant, without disabled ones.
     pub guards: highwater_sim::Rules<Guard>,
     /// How nodes learn the high watermark.
     pub hw: Hw,
@@ -154,103 +127,31 @@ impl Rules {
         Self { guards: self.guards.without(guard), ..self }
     }
 
-    /// The enabled guards, including later ones.
-    pub(crate) const fn all_guards(self) -> highwater_sim::Rules<AnyGuard> {
-        self.guards.relisted()
-    }
-
-    /// Disables a guard, which may be a later one.
-    pub(crate) fn without_any(self, guard: AnyGuard) -> Self {
-        Self { guards: self.all_guards().without(guard).relisted(), ..self }
-    }
-
     /// Parses rules from their displayed name: a variant, then `-without-GUARD` for each disabled guard.
     ///
     /// # Errors
     /// Names the unknown variant or guard.
     pub fn from_name(name: &str) -> Result<Self, String> {
-        let guards = highwater_sim::Rules::<AnyGuard>::from_name(name)?.relisted();
+        let guards = highwater_sim::Rules::from_name(name)?;
         Ok(Self { guards, ..Self::default() })
     }
 }
 
 impl fmt::Display for Rules {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.all_guards().joined("-without-"))
+        f.write_str(&self.guards.joined("-without-"))
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{IsrModel, Partition, Settings};
-    use highwater_engine::model::{rules_off, without};
-    use highwater_engine::run::Scenario;
-    use highwater_engine::scenario::ScenarioFile;
-    use highwater_engine::sim::Untraced;
-    use std::path::Path;
 
     const HARDENED: Rules = Rules::of(Variant::Hardened);
 
-    rules! { enum Short { Old, "old", true, "released"; } }
-    rules! {
-        enum Long {
-            Old, "old", true, "released";
-            Both, "both", true, "a later rule of both variants";
-            Strict, "strict", false, "a later rule of `hardened`";
-        }
-    }
-
-    #[test]
-    fn later_rules_follow_the_variant() {
-        for variant in Variant::ALL {
-            let short = highwater_sim::Rules::<Short>::of(variant).without(Short::Old);
-            assert_eq!(short.relisted(), highwater_sim::Rules::of(variant).without(Long::Old));
-        }
-    }
-
-    #[test]
-    fn a_shorter_list_keeps_disabled_later_rules() {
-        for variant in Variant::ALL {
-            for &rule in Long::ALL {
-                let long = highwater_sim::Rules::of(variant).without(rule);
-                let short = long.relisted::<Short>();
-                assert_eq!(short.has(Short::Old), rule != Long::Old);
-                assert_eq!(short.relisted(), long);
-            }
-        }
-    }
-
-    #[test]
-    fn a_later_guard_is_on_unless_disabled_or_unpublished() {
-        let enabled = |name| {
-            let settings =
-                Settings { rules: Rules::from_name(name).unwrap(), ..Settings::DEFAULTS };
-            let partition = Partition::new(settings, &mut Untraced);
-            (partition.has(Guard::LeaseOwner), partition.has(AnyGuard::TestOnly))
-        };
-        assert_eq!(enabled("hardened"), (true, true));
-        assert_eq!(enabled("hardened-without-lease-owner"), (false, true));
-        assert_eq!(enabled("hardened-without-test-only"), (true, false));
-        assert_eq!(enabled("published"), (true, false));
-    }
-
-    #[test]
-    fn a_scenario_file_keeps_a_disabled_later_guard() {
-        let mut model = IsrModel::of(Settings { rules: HARDENED, ..Settings::DEFAULTS });
-        model = without(&model, "test-only").unwrap();
-        model.settings.rules = model.settings.rules.without(Guard::EpochCheck);
-        let json = ScenarioFile::new(Scenario::new(model, Vec::new())).to_json();
-        let file = ScenarioFile::parse(&IsrModel::default(), Path::new("test"), json.as_bytes());
-        let model = file.unwrap().scenario.model;
-        assert_eq!(rules_off(&model), ["epoch-check", "test-only"]);
-        let name = "hardened-without-epoch-check-without-test-only";
-        assert_eq!(model.settings.rules.to_string(), name);
-    }
-
     #[test]
     fn rules_are_parsed_from_their_displayed_names() {
-        let all = AnyGuard::ALL.iter().map(|&guard| HARDENED.without_any(guard));
+        let all = Guard::ALL.iter().map(|&guard| HARDENED.without(guard));
         let two =
             Rules::of(Variant::Published).without(Guard::EpochCheck).without(Guard::ReadCommitted);
         for rules in all.chain([two]).chain(Variant::ALL.map(Rules::of)) {

@@ -13,7 +13,7 @@ use highwater_invariants::{
     Entry, Event, LeaderEpoch, MAX_NODES, NodeId, NodeSet, Offset, Settled, Stamped, Table, View,
     clone_in_place,
 };
-use highwater_sim::{ProtocolRule, state};
+use highwater_sim::state;
 
 state! {
     /// A replicated partition (PROTOCOL.md section 3). Callers with names and byte strings use [`crate::IsrGroup`].
@@ -195,9 +195,9 @@ impl Partition {
         }
     }
 
-    /// Whether a [`Guard`] or an [`AnyGuard`](super::guards::AnyGuard) is enabled.
-    pub(crate) fn has<G: ProtocolRule>(&self, guard: G) -> bool {
-        self.settings.rules.guards.relisted::<G>().has(guard)
+    /// Whether a guard is enabled.
+    pub(crate) fn has(&self, guard: Guard) -> bool {
+        self.settings.rules.guards.has(guard)
     }
 
     /// Whether a guard needs the append times of the leader's entries.

@@ -27,8 +27,6 @@ mod truncation;
 pub use async_isr::{AsyncIsrModel, AsyncIsrSettings, AsyncIsrState, AsyncIsrStep, HwOver};
 pub use ladder::{Rung, SIZES, Size, Tried, ladder};
 pub use model::KipModel;
-#[doc(hidden)]
-pub use registration::registration as guest;
 pub use registration::{async_isr, registration};
 pub use rules::{Fencing, Preset, Rules, Truncation};
 pub use state::{KipSettings, KipState};

@@ -50,8 +50,6 @@ mod tlc;
 pub use ids::{BROKERS_MAX, BrokerId, Brokers, IsClean, Leader};
 pub use preset::Preset;
 pub use registration::registration;
-#[doc(hidden)]
-pub use registration::registration as guest;
 pub use rules::{Protection, Rules};
 pub use settings::{KraftModel, KraftSettings, Recovery, VALUES_MAX, View};
 pub use state::KraftState;

@@ -148,7 +148,7 @@ impl Play {
     ) -> Result<T, Failed> {
         let progress = Progress::start();
         let done = work(Campaign {
-            guest: registered,
+            registration: registered,
             model,
             source: None,
             seed: 0,

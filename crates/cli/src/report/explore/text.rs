@@ -121,11 +121,6 @@ impl<M: Checked> ExploreReport<'_, M> {
         summary.names(Label::LeftOut, &self.left_out(), Some("add them to --operations"));
         let reasons = Named::read(&not_applicable_json(model, false).unwrap_or_default());
         summary.add_scope(scope.unwrap_or_else(|| scope_from_reasons(&reasons)).gaps, &reasons);
-        if self.needs_audit() && self.audited().is_none() {
-            let gap =
-                Gap::new("determinism and state identity").because("the expander has no audit");
-            summary.gap(Label::NotChecked, gap);
-        }
     }
 
     fn add_counts(&self, summary: &mut Summary) {

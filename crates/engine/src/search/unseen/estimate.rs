@@ -63,12 +63,6 @@ impl Seen {
         self.unseen_within(sequences, (-2.0 * wrong.ln()).sqrt())
     }
 
-    /// The former name of [`Seen::unseen_for_stopping`].
-    #[doc(hidden)]
-    pub fn unseen_at_a_look(&self, sequences: u64) -> Option<Unseen> {
-        self.unseen_for_stopping(sequences)
-    }
-
     fn unseen_within(&self, sequences: u64, deviations: f64) -> Option<Unseen> {
         let run = sequences as f64;
         let sequences = self.independent(sequences);
