@@ -29,7 +29,7 @@ fn regressions() -> Vec<PathBuf> {
 fn picture(file: &Path) -> Picture {
     fn of<M: Checked>(model: &M, file: &Path) -> Picture {
         let picture = Picture::of(&ScenarioFile::read(model, file).unwrap());
-        Picture { file: file.display().to_string(), ..picture }
+        picture.in_file(file)
     }
     let heading = Heading::of(&std::fs::read_to_string(file).unwrap());
     let model = heading.model.unwrap();
@@ -85,25 +85,6 @@ fn an_endless_run_is_drawn_as_a_loop() {
     assert!(picture.mermaid().contains("nothing more happens, for ever"));
 }
 
-/// The fields that a page has in common with its picture.
-fn without_annotations(mut data: Value) -> Value {
-    let is_annotation = |name: &str| ["captions", "stall", "story"].contains(&name);
-    data.as_object_mut().unwrap().retain(|name, _| !is_annotation(name));
-    data
-}
-
-/// A page has the values of a stall's events in its field `stall`.
-fn without_stall(picture: &Picture) -> Value {
-    let mut picture = picture.clone();
-    for event in picture.steps.iter_mut().flat_map(|it| &mut it.events) {
-        if ["stall_summary", "stall_plot", "stall_looks"].contains(&picture.kinds[event.kind].name)
-        {
-            event.values.clear();
-        }
-    }
-    serde_json::to_value(&picture).unwrap()
-}
-
 /// The data in a page.
 fn data_of(page: &str) -> Value {
     let begin = "<script type=\"application/json\" id=\"picture\">";
@@ -118,7 +99,7 @@ fn a_page_is_self_contained() {
     for picture in all() {
         let page = picture.html();
         assert!(page.starts_with("<!doctype html>"));
-        assert_eq!(without_annotations(data_of(&page)), without_stall(&picture));
+        assert_eq!(data_of(&page), serde_json::to_value(&picture).unwrap());
         assert_eq!(page.matches("<script").count(), scripts, "nothing from the data is markup");
         assert!(page.contains("default-src 'none'"));
         for asks in ["src=\"http", "href=\"http", "@import", "url(http", "fetch(", "XMLHttpRequest"]

@@ -18,6 +18,4 @@ pub mod stop;
 pub mod test_size;
 pub mod text;
 #[doc(hidden)]
-pub mod unstable;
-#[doc(hidden)]
 pub mod verdict;

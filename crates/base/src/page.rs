@@ -2,6 +2,9 @@
 
 use crate::own_files::FileKind;
 
+/// The styles that pages of text, tables and bars add to [`STYLE`].
+pub const DOCUMENT_STYLE: &str = include_str!("document.css");
+
 /// A page of Highwater. It is known by the first words of [`STYLE`], which the pages of earlier releases have too.
 pub const PAGE: FileKind = FileKind {
     name: "a page",
@@ -15,10 +18,9 @@ pub const STYLE: &str = include_str!("page.css");
 pub fn document(title: &str, body: &str) -> String {
     const HEAD: &str = "<!doctype html>\n<html lang=\"en\"><head><meta charset=\"utf-8\">\
         <meta name=\"viewport\" content=\"width=device-width\"><title>";
-    const LAYOUT: &str = crate::unstable::DOCUMENT_STYLE;
     let title = escaped(title);
     format!(
-        "{HEAD}{title} · Highwater</title><style>{STYLE}{LAYOUT}</style></head><body><main><h1>{title}</h1>{body}</main>\
+        "{HEAD}{title} · Highwater</title><style>{STYLE}{DOCUMENT_STYLE}</style></head><body><main><h1>{title}</h1>{body}</main>\
          </body></html>\n"
     )
 }

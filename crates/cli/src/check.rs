@@ -5,7 +5,7 @@ use highwater_engine::model::{Checked, flaw};
 use highwater_engine::run::{Promise, caught, first_breach};
 use highwater_engine::scenario::Found;
 use highwater_engine::search::{Campaign, Ended, Source, Stop, Tally, shrink_all};
-use highwater_render::unstable::with_story;
+use highwater_render::with_story;
 use highwater_render::{Picture, TEXT_WIDTH};
 use std::path::Path;
 

@@ -210,7 +210,7 @@ fn save_moved(
     let saved = finding.save(folder);
     let file = saved
         .map_or_else(|error| format!("an unsaved run ({error})"), |it| it.display().to_string());
-    Ok(Outcome::Moved(Box::new(Picture { file, ..Picture::of(&finding.file) })))
+    Ok(Outcome::Moved(Box::new(Picture::of(&finding.file).in_file(file.as_ref()))))
 }
 
 /// The search for a finding like `file`.

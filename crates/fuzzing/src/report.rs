@@ -6,7 +6,7 @@ use highwater_engine::model::Checked;
 use highwater_engine::run::{Scenario, Verdict};
 use highwater_engine::scenario::{Finding, ScenarioFile};
 use highwater_engine::search::shrink::{Shrinker, Target};
-use highwater_render::unstable::with_story;
+use highwater_render::with_story;
 use highwater_render::{Picture, TEXT_WIDTH};
 use std::path::Path;
 

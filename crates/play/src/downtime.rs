@@ -3,7 +3,7 @@
 //! A model treats the three alike: the node does nothing, and keeps its log. Real systems run other code for each.
 
 use crate::report::Stage;
-use highwater_registry::plan::{Action, ClusterView, NodeAction, Plan};
+use highwater_registry::plan::{Action, ClusterView, Plan};
 use std::collections::BTreeSet;
 
 /// A way to take a node out of service.
@@ -20,7 +20,7 @@ impl Outage {
         match self {
             Self::Kill => "kill",
             Self::Stop => "stop",
-            Self::Pause => NodeAction::Pause.name(),
+            Self::Pause => "pause",
         }
     }
 }
@@ -57,7 +57,8 @@ impl Downtime {
             match action {
                 Action::Kill { node } => drop(killed.insert(node)),
                 Action::Stop { node } => drop(downtime.stopped.insert(node.clone())),
-                _ => downtime.paused.extend(NodeAction::Pause.node_of(action).map(str::to_owned)),
+                Action::Pause { node } => drop(downtime.paused.insert(node.clone())),
+                _ => {}
             }
         }
         downtime.stopped.retain(|node| !killed.contains(node));
@@ -75,9 +76,11 @@ impl Downtime {
                     }
                     Action::Kill { node } if self.paused.contains(node) => {
                         paused.insert(node.clone());
-                        NodeAction::Pause.on(node)
+                        Action::Pause { node: node.clone() }
                     }
-                    Action::Start { node } if paused.remove(node) => NodeAction::Resume.on(node),
+                    Action::Start { node } if paused.remove(node) => {
+                        Action::Resume { node: node.clone() }
+                    }
                     _ => continue,
                 };
                 stage.words = format!("{}, played as {}", stage.words, action.name());
@@ -94,9 +97,9 @@ impl Downtime {
 
 /// Updates the set of nodes that are down or paused.
 pub(super) fn change_out_of_service(action: &Action, nodes: &mut BTreeSet<String>) {
-    action.change_down(nodes);
-    nodes.extend(NodeAction::Pause.node_of(action).map(str::to_owned));
-    if let Some(node) = NodeAction::Resume.node_of(action) {
-        nodes.remove(node);
+    match action {
+        Action::Pause { node } => drop(nodes.insert(node.clone())),
+        Action::Resume { node } => drop(nodes.remove(node)),
+        _ => action.change_down(nodes),
     }
 }

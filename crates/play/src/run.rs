@@ -9,7 +9,7 @@ use crate::report::{Course, Played, Stage, Verdict};
 use crate::roles::Roles;
 use crate::system::{StepResult, System, lacked_step};
 use highwater_base::account::Account;
-use highwater_registry::plan::{Action, ClusterView, NodeAction, Plan};
+use highwater_registry::plan::{Action, ClusterView, Plan};
 use std::collections::BTreeSet;
 use std::path::Path;
 use std::process::Command;
@@ -261,9 +261,8 @@ impl<'r> Run<'r> {
         let differences = expected.compare(&self.system.seen).differences;
         if differences.is_empty() {
             // An election is a separate step in the model, so a system that elects by itself needs time for it.
-            let is_out = |action: &Action| {
-                action.stops_a_node() || NodeAction::Pause.node_of(action).is_some()
-            };
+            let is_out =
+                |action: &Action| action.stops_a_node() || matches!(action, Action::Pause { .. });
             if self.options.all_steps && stage.actions.iter().any(is_out) {
                 self.system.settle_if_known()?;
             }

@@ -6,7 +6,7 @@ use crate::idle::IdleDetector;
 use crate::logs::Logs;
 use crate::roles::Roles;
 use highwater_base::text::printable;
-use highwater_registry::plan::{Action, ClusterView, NodeAction, Plan};
+use highwater_registry::plan::{Action, ClusterView, Plan};
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
 use std::collections::{BTreeMap, BTreeSet};
@@ -169,11 +169,12 @@ impl<'r> System<'r> {
             Action::Cut { from, to } => {
                 self.held.push(Action::Heal { from: from.clone(), to: to.clone() });
             }
+            Action::Pause { node }
+                if self.steps.as_ref().is_some_and(|it| it.contains("resume")) =>
+            {
+                self.held.push(Action::Resume { node: node.clone() });
+            }
             _ => self.held.retain(|held| held != action),
-        }
-        if self.steps.as_ref().is_some_and(|steps| steps.contains(NodeAction::Resume.name())) {
-            self.held
-                .extend(NodeAction::Pause.node_of(action).map(|node| NodeAction::Resume.on(node)));
         }
         Ok(StepResult::Yes)
     }

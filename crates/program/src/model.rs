@@ -11,9 +11,7 @@ use highwater_base::panics::caught;
 use highwater_base::text::lasting;
 use highwater_engine::model::{Checked, Model};
 use highwater_engine::symmetry::digest;
-use highwater_nodes::{
-    Action, Fault, HintedCall as Call, Hosted, Level, Limit, Nodes, Value, unstable,
-};
+use highwater_nodes::{Action, Fault, HintedCall as Call, Hosted, Level, Limit, Nodes, Value};
 
 pub(crate) fn of(hello: &Hello) -> Result<Nodes<Remote>, String> {
     check(hello)?;
@@ -283,9 +281,9 @@ fn wording(calls: &Calls) -> Vec<(&'static str, &'static str)> {
         (Call::SURVIVING_GRAY_FAILURES, r#""surviving-gray-failures""#),
         (Call::LATENCY, "`latency`"),
         (Call::VARYING, "the option's `values`"),
-        (unstable::OPTION_VALUES, option_values(calls)),
-        (unstable::ELECTABLE, "`electable`"),
-        (unstable::REFUSING_BELOW_MIN_INSYNC, r#""refusing-below-min-insync""#),
+        (Call::OPTION_VALUES, option_values(calls)),
+        (Call::ELECTABLE, "`electable`"),
+        (Call::REFUSING_BELOW_MIN_INSYNC, r#""refusing-below-min-insync""#),
         (Call::LOSSES_IN_TURN, r#""losses-in-turn""#),
         (Call::CLOCK_RESET, r#""clock-resets""#),
         (Call::WITH_FENCING, "`Fencing`, or the claim `fencing`"),

@@ -80,6 +80,7 @@ pub enum Ack {
     missing_docs,
     reason = "the fields are those of the protocol, which docs/reference/drivers.md explains"
 )]
+#[non_exhaustive]
 pub enum Action {
     /// A producer sends a value, to `node` or to the leader.
     Write {
@@ -118,14 +119,20 @@ pub enum Action {
     Release { kind: String, from: String, to: String },
     /// Move the partition to these replicas, as an administrator does.
     Reassign { replicas: Vec<String> },
-    /// A [`NodeAction`], or any other operation in the format of its model's scenario files.
+    /// Suspend the process of a node.
+    Pause { node: String },
+    /// Let a paused node continue.
+    Resume { node: String },
+    /// Give a node that is down a new, empty disk.
+    ReplaceDisk { node: String },
+    /// Any other operation, in the format of its model's scenario files.
     #[serde(untagged)]
     Own(Value),
 }
 
 impl Action {
     /// The names of all actions except a model's own.
-    pub const NAMES: [&str; 12] = [
+    pub const NAMES: [&str; 15] = [
         "write",
         "read",
         "kill",
@@ -138,6 +145,9 @@ impl Action {
         "hold",
         "release",
         "reassign",
+        "pause",
+        "resume",
+        "replace-disk",
     ];
 
     /// The JSON form for drivers.
@@ -172,48 +182,6 @@ impl Action {
                 down.remove(node);
             }
             _ => {}
-        }
-    }
-}
-
-/// An action on a node that drivers know, but that has no variant in [`Action`]. Programs match that enum exhaustively,
-/// so these are an [`Action::Own`].
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[non_exhaustive]
-pub enum NodeAction {
-    /// Suspend the process of a node.
-    Pause,
-    /// Let a paused node continue.
-    Resume,
-    /// Give a node that is down a new, empty disk.
-    ReplaceDisk,
-}
-
-impl NodeAction {
-    /// The name in the driver protocol.
-    pub const fn name(self) -> &'static str {
-        match self {
-            Self::Pause => "pause",
-            Self::Resume => "resume",
-            Self::ReplaceDisk => "replace-disk",
-        }
-    }
-
-    /// This action on a node.
-    pub fn on(self, node: &str) -> Action {
-        Action::Own(json!({"op": self.name(), "node": node}))
-    }
-
-    /// Whether `action` is of this kind.
-    pub fn matches(self, action: &Action) -> bool {
-        matches!(action, Action::Own(json) if json["op"] == self.name())
-    }
-
-    /// The node of `action`, if it is of this kind and names one.
-    pub fn node_of(self, action: &Action) -> Option<&str> {
-        match action {
-            Action::Own(json) if self.matches(action) => json["node"].as_str(),
-            _ => None,
         }
     }
 }
@@ -372,7 +340,12 @@ pub(crate) fn by_operations<M: Checked>(scenario: &Scenario<M>) -> Plan {
     let model = &scenario.model;
     let action = |operation| {
         let json = model.write_operation(operation);
-        Action::deserialize(&json).unwrap_or(Action::Own(json))
+        // The driver must get every field.
+        let is_whole = |action: &Action| {
+            let (known, mut fields) = (action.to_json(), json.as_object().into_iter().flatten());
+            fields.all(|(name, value)| value.is_null() || known.get(name).is_some())
+        };
+        Action::deserialize(&json).ok().filter(is_whole).unwrap_or(Action::Own(json))
     };
     let stages = scenario.operations.iter().zip(1..).map(|(operation, number)| Stage {
         operations: vec![number],

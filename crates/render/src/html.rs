@@ -1,7 +1,6 @@
 //! HTML pages. Each is a single file without network access, framework or build step.
 
 use crate::Picture;
-use crate::unstable::Annotated;
 use crate::vocabulary::with_vocabulary;
 use highwater_base::page::{STYLE, escaped};
 use serde::Serialize;
@@ -73,7 +72,7 @@ impl Picture {
             Some(violation) => format!("{} · {} · Highwater", violation.invariant, self.title()),
             None => format!("{} · {} · Highwater", self.verdict, self.title()),
         };
-        let data = Annotated::of(self).for_page();
+        let data = serde_json::to_string(self).unwrap_or_default();
         let scripts = [&RUN_SCRIPTS[..], &[SINGLE]].concat();
         Page { template: REPLAY, title: &title, data: &data, scripts, ..Page::default() }.html()
     }

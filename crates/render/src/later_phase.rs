@@ -1,6 +1,5 @@
 //! Summaries of quiescence and recovery. If they fail, they have thousands of events, and most of them repeat.
 
-use crate::captions::Caption;
 use crate::{Event, Picture, State, Step};
 use highwater_base::{debug_text, sort};
 use highwater_engine::panel::{EventKind, event_kinds};
@@ -152,7 +151,7 @@ impl Picture {
         });
         let entries: Vec<_> = entries.collect();
         // As `shownOffset` does on pages.
-        let is_from_zero = self.caption(Caption::CountsFromZero).is_some();
+        let is_from_zero = self.captions.as_ref().is_some_and(|it| it.counts_from_zero);
         Some(format!(
             "the logs first differ at offset {}: {}",
             at + usize::from(!is_from_zero),

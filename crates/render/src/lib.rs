@@ -18,14 +18,11 @@ mod record;
 mod remarks;
 mod remedies;
 mod rust_test;
-mod stall;
 mod state;
 mod statistics;
 mod story;
 mod text;
 mod trace;
-#[doc(hidden)]
-pub mod unstable;
 mod vocabulary;
 mod wrap;
 
@@ -42,6 +39,7 @@ pub use parts::{
 pub use state::{ActorChange, ActorState, Change, Splice, State, Waiting};
 #[doc(hidden)]
 pub use statistics::{Bar, Cell, Survey};
+pub use story::{story_after, story_first, with_story};
 pub use trace::{trace_json, trace_text};
 
 /// Width in columns of text that is not written to a terminal.

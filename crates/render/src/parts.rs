@@ -1,15 +1,18 @@
 //! The parts of a picture, which `replay --json` also prints. Their schema, `replay.schema.json` beside this file, is
 //! written by hand. Tests check the pictures of all regressions against it.
 
+use crate::captions::Captions;
+use crate::story::Story;
 use crate::{Change, LogEntry};
 use highwater_base::verdict::{CLEAN, VIOLATED};
 use highwater_engine::panel::{
-    Arrival, Difference, EventKind, Legend, Message, Value as EventValue,
+    Arrival, Difference, EventKind, Legend, Message, Stall, Value as EventValue,
 };
 use serde::Serialize;
 use serde_json::value::RawValue;
 use std::borrow::Cow;
 use std::ops::Range;
+use std::path::Path;
 
 /// The format that this build writes.
 pub const PICTURE_FORMAT: &str = "highwater-replay/3";
@@ -19,6 +22,7 @@ pub(super) const NOTHING_MORE: &str = "nothing more happens, for ever";
 
 /// A run, step by step. Each step lists only its changes. Actors are identified by their index in `actors`.
 #[derive(Clone, Debug, Serialize)]
+#[non_exhaustive]
 pub struct Picture {
     /// `highwater-replay/3`.
     pub format: String,
@@ -71,6 +75,15 @@ pub struct Picture {
     pub scenario: String,
     /// A Rust test that reproduces the run: the text before the scenario, and the text after it.
     pub rust_test: (String, String),
+    /// Left out unless the model has nodes.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) captions: Option<Captions>,
+    /// Left out unless the run ends with a stall.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) stall: Option<Stall>,
+    /// Left out if nothing is violated.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) story: Option<Story>,
 }
 
 /// A violated invariant.
@@ -171,6 +184,13 @@ pub struct Event {
 }
 
 impl Picture {
+    /// The picture, with the name of its scenario's file.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn in_file(self, file: &Path) -> Self {
+        Self { file: file.display().to_string(), ..self }
+    }
+
     /// Whether the run ended as its scenario expects; without an expectation, it must be clean. `None` if undecided.
     pub fn is_as_expected(&self) -> Option<bool> {
         match self.verdict.as_str() {

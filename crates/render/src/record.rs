@@ -2,6 +2,7 @@
 //! reports events.
 
 use crate::LogId;
+use crate::captions::Captions;
 use crate::logs::Logs;
 use crate::parts::{Event, NoticePicture, PICTURE_FORMAT, Picture, Step, ViolationPicture};
 use crate::state::{ActorState, Change, State};
@@ -44,7 +45,7 @@ impl Picture {
         let draw = || {
             let (picture, verdict) =
                 careful_if_it_panics(|is_careful| record(file, selection, &shown, is_careful));
-            picture.explained(file, &verdict)
+            picture.explained(file, &verdict).with_story()
         };
         match file.expectation {
             // A program that fails in the recovery after its violation has shown that all the same.
@@ -285,7 +286,7 @@ impl Recorder {
 
     fn record<M: Checked>(self, file: &ScenarioFile<M>, verdict: &Verdict) -> Picture {
         let model = &file.scenario.model;
-        let Self { panel, story, logs, steps, kinds, noticed, .. } = self;
+        let Self { panel, mut story, logs, steps, kinds, noticed, .. } = self;
         let expected =
             file.expectation.and_then(|it| it.failure_in(verdict)).map(Failure::property);
         let mut failures: Vec<_> = verdict.failures.iter().collect();
@@ -311,17 +312,20 @@ impl Recorder {
             && verdict.is_clean()
             && verdict.operations > 0
             && steps.iter().all(|step| step.refused || step.number <= Some(0));
-        let first = failures.first().copied();
+        let configuration = configuration_in_words(model);
+        let captions = model
+            .has_nodes()
+            .then(|| Captions::of(model, &configuration, failures.first().copied()));
         // A controller's id lies beyond those of the replicas, but it is the actor after the last of them.
         let last_actor = panel.actors.len().checked_sub(1).filter(|_| model.has_nodes());
-        let mut picture = Picture {
+        let picture = Picture {
             format: PICTURE_FORMAT.into(),
             program: published().into(),
             file: String::new(),
             name: file.name.clone(),
             model: model.name().into(),
             title: model.title(),
-            configuration: configuration_in_words(model),
+            configuration,
             legend: model.facts().legend,
             actors: panel.actors.into_iter().map(|actor| actor.name).collect(),
             verdict: if is_vacuous { UNDECIDED } else { verdict.in_a_word() }.into(),
@@ -351,14 +355,14 @@ impl Recorder {
             entries: logs.into_entries(),
             kinds,
             steps,
+            stall: story.stall.take(),
             messages: story.into_messages(),
             remedies: Vec::new(),
             scenario: file.to_json(),
             rust_test: Default::default(),
+            captions,
+            story: None,
         };
-        if model.has_nodes() {
-            picture.add_captions(model, first);
-        }
         picture.with_rust_test(model)
     }
 }

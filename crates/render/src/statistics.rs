@@ -1,8 +1,8 @@
 //! An HTML page for statistics of an engine, with bars and tables.
 
 use crate::{document, escaped};
+use highwater_base::page::DOCUMENT_STYLE;
 use highwater_base::page::STYLE;
-use highwater_base::unstable::DOCUMENT_STYLE as LAYOUT;
 
 /// A page that is filled section by section.
 #[derive(Clone, Debug)]
@@ -130,7 +130,7 @@ impl Survey {
     }
 
     /// The page with the HTML `head` in place of its title and its sentence.
-    pub(super) fn html_after(&self, head: &str) -> String {
+    pub fn html_after(&self, head: &str) -> String {
         let Self { title, lead, body } = self;
         let [title, lead] = [title, lead].map(|it| escaped(it));
         let layout = include_str!("page/result.css");
@@ -138,7 +138,7 @@ impl Survey {
             "<!doctype html>\n<html lang=\"en\"><head><meta charset=\"utf-8\">\
              <meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\
              <link rel=\"icon\" href=\"data:,\"><title>{title} · Highwater</title>\
-             <style>{STYLE}{LAYOUT}{layout}</style></head><body>\
+             <style>{STYLE}{DOCUMENT_STYLE}{layout}</style></head><body>\
              <header class=\"site\"><p><b>Highwater</b> {lead}</p></header>\
              <main class=\"result\">{head}<div class=\"sections\">{body}</div></main></body></html>\n"
         )

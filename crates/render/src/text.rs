@@ -1,6 +1,5 @@
 //! A picture as text: the violation in a sentence, the run in lanes, and rules that would have prevented the violation.
 
-use crate::captions::Caption;
 use crate::wrap::wrap;
 use crate::{Picture, RemedyPicture, ViolationPicture};
 use anstream::adapter::strip_str;
@@ -8,7 +7,6 @@ use highwater_base::text::harmless;
 use highwater_base::verdict::{CLEAN, UNDECIDED};
 use highwater_engine::run::Phase;
 use highwater_engine::vocabulary::PLAIN_VIOLATION;
-use highwater_engine::vocabulary::events::STALL_SUMMARY;
 
 /// Number of events that a remedy lists.
 const INSTEAD_MAX: usize = 3;
@@ -110,7 +108,7 @@ impl Picture {
             format!("{} {}", self.model, self.title)
         };
         let all = || configuration.collect::<Vec<_>>().join(", ");
-        let configuration = self.caption(Caption::Settings).map_or_else(all, str::to_owned);
+        let configuration = self.captions.as_ref().map_or_else(all, |it| it.settings.clone());
         let line =
             if configuration.is_empty() { title } else { format!("{title}: {configuration}") };
         // A list that exceeds a line breaks at its commas.
@@ -146,9 +144,7 @@ impl Picture {
             let instead = instead.iter().take(INSTEAD_MAX);
             instead.for_each(|words| text.push_str(&format!("  {}\n", harmless(words))));
         }
-        text.extend(
-            self.caption(Caption::Advice).map(|advice| format!("\n{}\n", harmless(advice))),
-        );
+        text.extend(self.advice().map(|advice| format!("\n{}\n", harmless(advice))));
         text
     }
 
@@ -172,7 +168,8 @@ impl Picture {
 
     /// What has happened in the recovery, if the violation is a stall.
     pub(super) fn stall_summary(&self, violation: &ViolationPicture) -> Option<&str> {
-        self.texts_in(violation.step, &STALL_SUMMARY).next()
+        let stall = self.stall.as_ref().filter(|_| violation.step + 1 == self.steps.len())?;
+        Some(&stall.summary)
     }
 
     /// The same as a sentence.
@@ -199,11 +196,8 @@ impl Picture {
             format!("  ({})\n", wrap(&besides.join(": "), room).join("\n  "))
         };
         // A property may show its evidence on several lines.
-        let mut evidence: Vec<_> = evidence
-            .split('\n')
-            .filter(|&it| Some(it) != self.caption(Caption::Advice))
-            .map(harmless)
-            .collect();
+        let mut evidence: Vec<_> =
+            evidence.split('\n').filter(|&it| Some(it) != self.advice()).map(harmless).collect();
         if let Some(summary) = self.stall_in_words(violation) {
             evidence.push(wrap(&summary, room).join("\n  ").into());
         }

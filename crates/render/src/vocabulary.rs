@@ -33,8 +33,6 @@ fn values() -> Value {
         "stallHeading": events::STALL_HEADING.name,
         "stallWaits": events::STALL_WAITS.name,
         "stallFields": events::STALL_FIELDS.name,
-        "stallSummary": events::STALL_SUMMARY.name,
-        "stallPlot": events::STALL_PLOT.name,
         "stallLooks": events::STALL_LOOKS.name,
         "stallEffect": events::STALL_EFFECT.name,
         "stallRepeated": events::STALL_REPEATED.name,

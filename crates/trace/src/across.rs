@@ -6,7 +6,7 @@ use crate::line::{Line, ack_level};
 use crate::mirror::{Mirror, packet_in};
 use crate::model::TraceModel;
 use crate::names::TraceNames;
-use crate::terms::FOLLOWER_HW;
+use crate::terms::{FOLLOWER_HW, Terms};
 use highwater_engine::model::Checked;
 use highwater_invariants::distributed::Read;
 use highwater_invariants::distributed::files::{self, Cluster, Logged};
@@ -68,12 +68,9 @@ impl TraceModel {
     #[doc(hidden)]
     pub fn across(&self, traces: &[Trace]) -> Result<(Across, Vec<Contradiction>), TraceError> {
         require_one_file_a_log(traces)?;
-        let (called, selection) = (&*self.called, self.called.terms.testable(self.usual()));
-        let start = Mirror::new(&self.header, called).map_err(|reason| TraceError {
-            file: traces[0].files[0].clone(),
-            line: 1,
-            reason,
-        })?;
+        let (called, selection) = (&*self.called, self.terms.testable(self.usual()));
+        let start = Mirror::new(&self.header, called, &self.terms)
+            .map_err(|reason| TraceError { file: traces[0].files[0].clone(), line: 1, reason })?;
         // Beside `commit` lines, a node's own HW may lag behind its answers.
         let mut all = traces.iter().flat_map(|trace| &trace.lines);
         let has_commits =
@@ -85,13 +82,13 @@ impl TraceModel {
             isr: start.isr(),
             minimum: start.min_insync_replicas(),
             tells_steps: self.header.tells_steps,
-            lacks_hw: called.terms.lacks_hw || has_commits,
-            waives_follower_hw: called.terms.waives(FOLLOWER_HW),
+            lacks_hw: self.terms.lacks_hw || has_commits,
+            waives_follower_hw: self.terms.waives(FOLLOWER_HW),
         };
-        let gaps = &called.terms.gaps;
+        let gaps = &self.terms.gaps;
         let translated = traces.iter().enumerate().map(|(file, trace)| {
             let told = trace.lines.iter().enumerate().map(|(index, (_, line))| {
-                told(line, !gaps.without_value.contains(&(file, index)), called)
+                told(line, !gaps.without_value.contains(&(file, index)), called, &self.terms)
                     .unwrap_or(Logged::Other)
             });
             told.collect()
@@ -147,11 +144,11 @@ fn require_one_file_a_log(traces: &[Trace]) -> Result<(), TraceError> {
 }
 
 /// A line for the invariants; `None` if it tells them nothing. `has_value` is false for a read that omits it.
-fn told(line: &Line, has_value: bool, called: &TraceNames) -> Option<Logged> {
+fn told(line: &Line, has_value: bool, called: &TraceNames, terms: &Terms) -> Option<Logged> {
     let node = line.node().and_then(|name| called.node_of(name).ok());
     Some(match line {
         Line::Append { offset, epoch, key, value, write, .. } => {
-            let entry = called.terms.entry(*epoch, called.record_of(key, value)?);
+            let entry = terms.entry(*epoch, called.record_of(key, value)?);
             let entry = write.map_or(entry, |write| entry.of_write(WriteId(write)));
             let (offset, epoch) = (Offset(offset.saturating_add(1)), LeaderEpoch(*epoch));
             Logged::Append { node: node?, offset, entry, epoch }

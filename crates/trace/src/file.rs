@@ -5,6 +5,7 @@ use crate::line::{Header, Line};
 use crate::mirror::Mirror;
 use crate::model::TraceModel;
 use crate::names::TraceNames;
+use crate::terms::Terms;
 use crate::text::{self, Fields, Objects, Origin};
 use crate::write_ids;
 use highwater_base::input;
@@ -236,9 +237,15 @@ impl TraceModel {
         };
         let called = TraceNames::all(header, &lines.clone().map(|(_, (_, line))| line))
             .map_err(|(index, reason)| error(index, reason))?;
-        Mirror::new(header, &called).map_err(|reason| error(None, reason))?;
+        let terms = Terms::of(header, &lines.clone().map(|(_, (_, line))| line));
+        Mirror::new(header, &called, &terms).map_err(|reason| error(None, reason))?;
         let title = format!("trace of {}", header.nodes.join(", "));
-        Ok(Self { title, header: Arc::new(header.clone()), called: Arc::new(called) })
+        Ok(Self {
+            title,
+            header: Arc::new(header.clone()),
+            called: Arc::new(called),
+            terms: Arc::new(terms),
+        })
     }
 }
 

@@ -10,6 +10,7 @@ use crate::file::{Trace, TraceError};
 use crate::line::Line;
 use crate::mirror::Mirror;
 use crate::names::TraceNames;
+use crate::terms::Terms;
 use highwater_invariants::{LeaderEpoch, NodeId, Offset, View};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -49,8 +50,10 @@ impl Trace {
                 .flat_map(|(file, lines)| lines.iter().map(move |((_, line), _)| (file, *line)));
             error(place.and_then(|place| numbers.nth(place)).unwrap_or((0, 1)), reason)
         })?;
-        let mirror = Mirror::new(&first.header, &called).map_err(|reason| error((0, 1), reason))?;
-        first.lines = Merge::new(mirror, &called, &all).merged();
+        let terms = Terms::of(&first.header, &lines);
+        let mirror =
+            Mirror::new(&first.header, &called, &terms).map_err(|reason| error((0, 1), reason))?;
+        first.lines = Merge::new(mirror, &called, &terms, &all).merged();
         Ok(first)
     }
 }
@@ -59,6 +62,7 @@ impl Trace {
 struct Merge<'t> {
     mirror: Mirror,
     called: &'t TraceNames,
+    terms: &'t Terms,
     files: Vec<Reading<'t>>,
     /// The known leader of each epoch.
     leaders: BTreeMap<u32, NodeId>,
@@ -77,7 +81,12 @@ struct Reading<'t> {
 }
 
 impl<'t> Merge<'t> {
-    fn new(mirror: Mirror, called: &'t TraceNames, all: &'t [Vec<((usize, usize), Line)>]) -> Self {
+    fn new(
+        mirror: Mirror,
+        called: &'t TraceNames,
+        terms: &'t Terms,
+        all: &'t [Vec<((usize, usize), Line)>],
+    ) -> Self {
         let epoch = mirror.leader_epoch().0;
         let writes = all.iter().flatten().filter_map(|(_, line)| match line {
             Line::Write { write, .. } => Some(*write),
@@ -90,6 +99,7 @@ impl<'t> Merge<'t> {
             files: all.iter().map(|lines| Reading { lines, next: 0, epoch }).collect(),
             mirror,
             called,
+            terms,
         }
     }
 
@@ -106,7 +116,7 @@ impl<'t> Merge<'t> {
             let ((_, number), line) = &reading.lines[reading.next];
             (reading.next, reading.epoch) = (reading.next + 1, epoch);
             // Contradictions are ignored here, and shown in the picture.
-            let _ = self.mirror.take(line, self.called);
+            let _ = self.mirror.take(line, self.called, self.terms);
             match line {
                 Line::Elect { epoch, .. } => {
                     self.leaders.extend(self.mirror.leader().map(|leader| (*epoch, leader)));

@@ -6,7 +6,7 @@ mod view;
 
 use crate::line::{Header, Line};
 use crate::names::TraceNames;
-use crate::terms::CATCH_UP;
+use crate::terms::{CATCH_UP, Terms};
 use arrayvec::ArrayVec;
 use clients::{Answer, Write};
 use highwater_invariants::distributed::{Commits, MAY_NOT_HAVE_HEARD, Receiver, Values};
@@ -107,13 +107,13 @@ impl Mirror {
     ///
     /// # Errors
     /// If the header names an unknown node.
-    pub fn new(header: &Header, called: &TraceNames) -> Result<Self, String> {
+    pub(crate) fn new(header: &Header, called: &TraceNames, terms: &Terms) -> Result<Self, String> {
         let all = NodeSet::first(called.nodes());
         let leader = header.leader.as_deref().map(|leader| called.node_of(leader)).transpose()?;
         let isr = header.isr.as_deref().map_or(Ok(all), |isr| called.nodes_of(isr))?;
         let durable = header.tells_syncs.then(Vec::new);
         let epoch = LeaderEpoch(header.epoch);
-        let values = called.terms.has_reads_of_logs.then(Values::default);
+        let values = terms.has_reads_of_logs.then(Values::default);
         let replica =
             Replica { durable, values, epoch, epoch_of_hw: epoch, isr, ..Replica::default() };
         let mut replicas = vec![replica; called.nodes()];
@@ -132,7 +132,7 @@ impl Mirror {
             min_insync_replicas: header.min_insync_replicas,
             tells_commits: header.tells_commits,
             tells_steps: header.tells_steps,
-            waives_catch_up: called.terms.waives(CATCH_UP),
+            waives_catch_up: terms.waives(CATCH_UP),
             is_simulated: header.is_simulated(),
             commits: Commits::default(),
             doubt: None,
@@ -149,7 +149,12 @@ impl Mirror {
     ///
     /// # Errors
     /// If the line contradicts earlier ones. Then nothing has changed.
-    pub fn take(&mut self, line: &Line, called: &TraceNames) -> Result<Events, Misfit> {
+    pub(crate) fn take(
+        &mut self,
+        line: &Line,
+        called: &TraceNames,
+        terms: &Terms,
+    ) -> Result<Events, Misfit> {
         let node_of = |name: &String| called.node_of(name).map_err(|_| "there is no such node");
         let nodes_of =
             |names: &[String]| called.nodes_of(names).map_err(|_| "there is no such node");
@@ -157,13 +162,13 @@ impl Mirror {
         self.doubt = None;
         match line {
             Line::Append { .. } | Line::Truncate { .. } | Line::Sync { .. } => {
-                events = self.take_log(line, called)?;
+                events = self.take_log(line, called, terms)?;
             }
             Line::Hw { node, end } => {
-                events.extend(self.take_high_watermark(node_of(node)?, Offset(*end), called));
+                events.extend(self.take_high_watermark(node_of(node)?, Offset(*end), terms));
             }
             Line::Commit { end } => events.extend(self.take_commit(Offset(*end))),
-            Line::Isr { isr } => self.take_isr(nodes_of(isr)?, called),
+            Line::Isr { isr } => self.take_isr(nodes_of(isr)?, terms),
             Line::Elect { node, epoch } => {
                 let node = node_of(node)?;
                 self.learn(node, LeaderEpoch(*epoch));
@@ -204,7 +209,7 @@ impl Mirror {
                 self.change(node_of(node)?, |it| (it.belief, it.isr) = (Some(belief), belief.isr));
             }
             Line::Write { .. } | Line::Refuse { .. } | Line::Ack { .. } | Line::Read { .. } => {
-                events.extend(self.take_client(line, called)?);
+                events.extend(self.take_client(line, called, terms)?);
             }
             line => {
                 events.push(said(line, called)?);
@@ -217,8 +222,8 @@ impl Mirror {
         Ok(events)
     }
 
-    fn take_isr(&mut self, isr: NodeSet, called: &TraceNames) {
-        let deposed = called.terms.gaps.late_isrs.certain.get(&self.isr_lines);
+    fn take_isr(&mut self, isr: NodeSet, terms: &Terms) {
+        let deposed = terms.gaps.late_isrs.certain.get(&self.isr_lines);
         self.isr_lines += 1;
         if let Some(deposed) = deposed {
             for node in deposed.iter() {
@@ -235,7 +240,12 @@ impl Mirror {
     }
 
     /// Handles a change of a log.
-    fn take_log(&mut self, line: &Line, called: &TraceNames) -> Result<Events, Misfit> {
+    fn take_log(
+        &mut self,
+        line: &Line,
+        called: &TraceNames,
+        terms: &Terms,
+    ) -> Result<Events, Misfit> {
         let node_of = |name: &String| called.node_of(name).map_err(|_| "there is no such node");
         let mut events = Events::new();
         match line {
@@ -245,8 +255,7 @@ impl Mirror {
                     return Err("the log does not end at this offset");
                 }
                 let offset = Offset(*offset + 1);
-                let entry =
-                    called.terms.entry(*epoch, called.record_of(key, value).ok_or(UNKNOWN)?);
+                let entry = terms.entry(*epoch, called.record_of(key, value).ok_or(UNKNOWN)?);
                 let write = write.map(WriteId);
                 // Only the leader reports the number of the write; followers copy the same record.
                 let entry =

@@ -5,7 +5,7 @@ use crate::line::{Header, Line};
 use crate::mirror::{Mirror, Misfit};
 use crate::misfit;
 use crate::names::TraceNames;
-use crate::terms::PARTS;
+use crate::terms::{PARTS, Terms};
 use highwater_base::text::expected;
 use highwater_engine::model::{Checked, Class, Facts, Identity, Model, Outcome, Words};
 use highwater_engine::panel::{Legend, LogEntry, Look, Looks, Mark, Panel};
@@ -26,6 +26,7 @@ pub struct TraceModel {
     pub header: Arc<Header>,
     /// The names used in the trace.
     pub called: Arc<TraceNames>,
+    pub(crate) terms: Arc<Terms>,
 }
 
 impl TraceModel {
@@ -39,21 +40,25 @@ impl TraceModel {
         let Some(known) = names.clone().find(|&it| it == name) else {
             return Err(format!("a trace has no invariant {name:?}; {}", expected(name, names)));
         };
-        let waivers = &mut Arc::make_mut(&mut self.called).terms.waivers;
+        let waivers = &mut Arc::make_mut(&mut self.terms).waivers;
         waivers.extend((!waivers.contains(&known)).then_some(known));
+        Arc::make_mut(&mut self.called).omits_epochs = self.terms.excepts(InvariantId::EpochOrder);
         Ok(())
     }
 
     /// Tells the checks what the files of this trace leave open.
     #[doc(hidden)]
-    pub fn set_gaps(&mut self, gaps: Gaps) {
-        Arc::make_mut(&mut self.called).set_gaps(gaps);
+    pub fn set_gaps(&mut self, mut gaps: Gaps) {
+        let called = Arc::make_mut(&mut self.called);
+        called.set_blanks(std::mem::take(&mut gaps.blanks));
+        called.write_ids = std::mem::take(&mut gaps.write_ids);
+        Arc::make_mut(&mut self.terms).gaps = gaps;
     }
 
     /// Whether the trace logs no HW, so that a record counts as committed once it is acknowledged.
     #[doc(hidden)]
     pub fn lacks_hw(&self) -> bool {
-        self.called.terms.lacks_hw
+        self.terms.lacks_hw
     }
 
     /// The doubt about a violation at the line with this index, if `isr` lines of a deposed leader can explain it.
@@ -64,11 +69,11 @@ impl TraceModel {
         index: usize,
         property: PropertyId,
     ) -> Option<&'static str> {
-        let gaps = &self.called.terms.gaps;
+        let gaps = &self.terms.gaps;
         let lines = &lines[..gaps.late_isrs.next_possible(index).unwrap_or(lines.len())];
         let is_explained = gaps.late_isrs.alternatives(index).any(|late| {
             let mut scenario = Scenario::new(self.clone(), Vec::new());
-            Arc::make_mut(&mut scenario.model.called).terms.gaps.late_isrs.certain = late;
+            Arc::make_mut(&mut scenario.model.terms).gaps.late_isrs.certain = late;
             let mut run = Run::of(&scenario, Selection::of(&[property]));
             for (at, line) in lines.iter().enumerate() {
                 // A violation after a skipped line would prove nothing.
@@ -133,7 +138,7 @@ impl Model for TraceModel {
     }
 
     fn initial(&self) -> impl IntoIterator<Item = Mirror> {
-        Mirror::new(&self.header, &self.called)
+        Mirror::new(&self.header, &self.called, &self.terms)
     }
 
     fn operations(&self, _: &Mirror) -> impl IntoIterator<Item = Line> {
@@ -141,7 +146,7 @@ impl Model for TraceModel {
     }
 
     fn apply(&self, mirror: &mut Mirror, line: &Line) -> Outcome {
-        match mirror.take(line, &self.called) {
+        match mirror.take(line, &self.called, &self.terms) {
             Ok(_) => Outcome::Applied(()),
             Err(misfit) => Outcome::Refused(misfit),
         }
@@ -250,7 +255,7 @@ impl Checked for TraceModel {
     fn usual(&self) -> Selection {
         let named = &self.header.invariants;
         let is_usual = |&one: &PropertyId| match named[..] {
-            _ if self.called.terms.excepts(one) => false,
+            _ if self.terms.excepts(one) => false,
             [] => GENERAL.contains(one),
             _ => named.iter().any(|named| named == one.name()),
         };
@@ -258,11 +263,11 @@ impl Checked for TraceModel {
     }
 
     fn not_applicable(&self) -> Vec<(&'static str, &'static str)> {
-        self.called.terms.waivers.iter().map(|&name| (name, "--except")).collect()
+        self.terms.waivers.iter().map(|&name| (name, "--except")).collect()
     }
 
     fn watch(&self, mirror: &Mirror, selection: Selection, _: &mut Findings) -> Checker {
-        Checker::new(self.called.terms.testable(selection), mirror)
+        Checker::new(self.terms.testable(selection), mirror)
     }
 
     fn apply_watched(
@@ -272,7 +277,7 @@ impl Checked for TraceModel {
         checker: &mut Checker,
         findings: &mut Findings,
     ) -> Outcome {
-        let events = match mirror.take(line, &self.called) {
+        let events = match mirror.take(line, &self.called, &self.terms) {
             Ok(events) => events,
             Err(misfit) => return Outcome::Refused(misfit),
         };
@@ -302,12 +307,12 @@ impl Checked for TraceModel {
         let mut words = evidence.in_words(&*self.called);
         for fact in evidence.facts() {
             if let ("write", Fact::Count(number)) = *fact
-                && let Some(id) = self.called.terms.gaps.write_ids.get(&(number as u32))
+                && let Some(id) = self.called.write_ids.get(&(number as u32))
             {
                 words.push_str(&format!(" ({number} stands for {id:?})"));
             }
         }
-        self.called.terms.hint(evidence).map_or(words.clone(), |hint| format!("{words}. {hint}"))
+        self.terms.hint(evidence).map_or(words.clone(), |hint| format!("{words}. {hint}"))
     }
 
     fn identify_ghost(&self, checker: &Checker, words: &mut Words) {

@@ -1,13 +1,11 @@
 //! Maps the names in a trace to ids.
 
-use crate::gaps::Gaps;
 use crate::line::{Header, Line};
-use crate::terms::Terms;
 use highwater_invariants::{
-    Entry, InvariantId, KeyId, MAX_NODE_IDS, Names, NodeId, NodeSet, Offset, ValueId, WriteId,
+    Entry, KeyId, MAX_NODE_IDS, Names, NodeId, NodeSet, Offset, ValueId, WriteId,
 };
 use highwater_sim::{Bytes, Interner, InternerFull};
-use std::collections::HashMap;
+use std::collections::{BTreeMap, HashMap, HashSet};
 
 /// Names of nodes, keys and values.
 #[derive(Clone, Debug, Default)]
@@ -16,8 +14,12 @@ pub struct TraceNames {
     written: Written,
     /// The key of blank records, which no read has.
     blank: Option<KeyId>,
-    /// They are here because [`Header`] and `TraceModel` can gain no field, and the names reach every check.
-    pub(super) terms: Terms,
+    /// The values of blank records.
+    blanks: HashSet<String>,
+    /// The ids of writes that are texts, by their numbers.
+    pub(super) write_ids: BTreeMap<u32, String>,
+    /// Whether records are named without their epochs.
+    pub(super) omits_epochs: bool,
 }
 
 /// The names of keys and values.
@@ -107,7 +109,6 @@ impl TraceNames {
         lines: &(impl Iterator<Item = &'l Line> + Clone),
     ) -> Result<Self, (Option<usize>, String)> {
         let mut called = Self::new(header).map_err(|why| (None, why))?;
-        called.terms = Terms::of(header, lines);
         let learn = |called: &mut Self| {
             let mut lines = lines.clone().enumerate();
             lines.try_for_each(|(place, line)| called.learn(line).map_err(|why| (Some(place), why)))
@@ -122,14 +123,14 @@ impl TraceNames {
         Ok(called)
     }
 
-    pub(super) fn set_gaps(&mut self, gaps: Gaps) {
+    pub(super) fn set_blanks(&mut self, blanks: HashSet<String>) {
         if let Written::Apart(interner) = &mut self.written
-            && !gaps.blanks.is_empty()
+            && !blanks.is_empty()
         {
             // No text has this byte.
             self.blank = interner.key(&[0xff]).ok();
         }
-        self.terms.gaps = gaps;
+        self.blanks = blanks;
     }
 
     /// Learns the names in a line.
@@ -226,8 +227,7 @@ impl TraceNames {
     pub fn record_of(&self, key: &str, value: &str) -> Option<(KeyId, ValueId)> {
         match &self.written {
             Written::Apart(_) => {
-                let blank =
-                    self.blank.filter(|_| key.is_empty() && self.terms.gaps.blanks.contains(value));
+                let blank = self.blank.filter(|_| key.is_empty() && self.blanks.contains(value));
                 blank.or_else(|| self.key_of(key)).zip(self.value_of(value))
             }
             Written::Together(pairs) => pairs.ids(key, value),
@@ -280,12 +280,12 @@ impl Names for TraceNames {
     }
 
     fn write(&self, write: WriteId) -> String {
-        let id = self.terms.gaps.write_ids.get(&write.0);
+        let id = self.write_ids.get(&write.0);
         id.map_or_else(|| write.0.to_string(), |it| Bytes::to_text(it.as_bytes()))
     }
 
     fn entry(&self, entry: Entry) -> String {
-        if self.terms.excepts(InvariantId::EpochOrder) {
+        if self.omits_epochs {
             return self.record(entry);
         }
         format!("{} of epoch {}", self.record(entry), entry.leader_epoch())

@@ -15,7 +15,7 @@ pub(super) const FOLLOWER_HW: &str = "follower-hw";
 const FRESH_READS: &str = "fresh-reads";
 
 #[derive(Clone, Debug, Default)]
-pub(super) struct Terms {
+pub(crate) struct Terms {
     /// Whether no HW is logged. A record then counts as committed when it is acknowledged, or read with enough copies.
     pub lacks_hw: bool,
     /// Whether no client's write is logged, so that nothing could explain a read.

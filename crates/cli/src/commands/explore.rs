@@ -27,7 +27,7 @@ use highwater_engine::explore::{
 };
 use highwater_engine::model::{Checked, Class, Facts};
 use highwater_registry::Registration;
-use highwater_render::unstable::story_after;
+use highwater_render::story_after;
 use highwater_render::{Picture, TEXT_WIDTH};
 use highwater_types::{Renaming, Selection};
 use std::path::PathBuf;

@@ -9,7 +9,7 @@ mod totals;
 use crate::lab::options::{ModelArguments, thread_pool};
 use crate::lab::output::{error, print, print_json, warn_of_overflow};
 use crate::lab::{Exit, Failed, Lab, interrupt, parse};
-use crate::nightly::{FuzzPlan, Journal, Plan, Project, quarter_of};
+use crate::nightly::{FuzzPlan, Journal, Plan, quarter_of};
 use crate::regression::{SimilarOption, Suite, scenarios_below};
 use crate::report::unshrunk;
 use crate::report::{NightlyResult, NightlyVerdict, Stage};
@@ -137,7 +137,22 @@ impl Nightly {
             on_progress: &|done, all| progress.set_message(format!("{done} of {all} similar runs")),
         };
         let summaries = Summaries::new(&self.out);
-        let project = Project {
+        summaries.require_places()?;
+        let fuzz = FuzzPlan { project: fuzz_dir.into(), corpora: fuzz_dir.join("corpus") };
+        let plan = Plan {
+            must_be_clean: rules_off(model).is_empty()
+                && model.title() == registered.strict.title(),
+            model: model.clone(),
+            sequences: &registered.sequences,
+            codec: &*registered.codec,
+            targets: registered.targets,
+            replay: &|file| stored::replay(lab, file),
+            seed: self.seed,
+            duration: self.duration,
+            shard: self.shard.unwrap_or((1, 1)),
+            out: self.out.clone(),
+            corpus: self.corpus().into(),
+            fuzz: (has_fuzz_crate && !self.no_fuzz).then_some(fuzz),
             // Fuzz targets start from the corpus, so a project that has them must have one.
             is_corpus_optional: registered.targets.is_empty() || !has_fuzz_crate,
             no_fuzz_reason: if self.no_fuzz {
@@ -160,31 +175,14 @@ impl Nightly {
             },
             picture: &|file| lab.read(file).ok().as_ref().map(Picture::of),
             // The end of the nightly run reports a file that cannot be written.
-            publish: Some(&|result| drop(summaries.write(result))),
+            publish: &|result| drop(summaries.write(result)),
             on_saved: &|invariant, file| say(&unshrunk::announcement(invariant, file)),
         };
-        summaries.require_places()?;
-        let fuzz = FuzzPlan { project: fuzz_dir.into(), corpora: fuzz_dir.join("corpus") };
-        let plan = Plan {
-            must_be_clean: rules_off(model).is_empty()
-                && model.title() == registered.strict.title(),
-            model: model.clone(),
-            sequences: &registered.sequences,
-            codec: &*registered.codec,
-            targets: registered.targets,
-            replay: &|file| stored::replay(lab, file),
-            seed: self.seed,
-            duration: self.duration,
-            shard: self.shard.unwrap_or((1, 1)),
-            out: self.out.clone(),
-            corpus: self.corpus().into(),
-            fuzz: (has_fuzz_crate && !self.no_fuzz).then_some(fuzz),
-        };
         if let Some(folder) = self.folder_of_totals() {
-            totals::require_place(project.widest(&plan), &folder)?;
+            totals::require_place(plan.widest(), &folder)?;
         }
         interrupt::listen()?;
-        let journal = Journal::new(&plan, &project, &proceed);
+        let journal = Journal::new(&plan, &proceed);
         let so_far = summaries.path("summary.md").map_or_else(
             || format!("{} cannot be written, so read the result here", self.out.display()),
             |file| format!("the result so far is in {}", file.display()),

@@ -21,7 +21,7 @@ use highwater_base::text::{shell_quoted, typed};
 use highwater_base::verdict::VIOLATED;
 use highwater_engine::scenario::{Expectation, text_in};
 use highwater_engine::watch::rescuing;
-use highwater_render::unstable::{Annotated, with_story};
+use highwater_render::with_story;
 use highwater_render::{Picture, trace_json, trace_text};
 use highwater_trace::RECORDED_TRACE;
 use serde::Serialize;
@@ -181,10 +181,7 @@ impl Replay {
                 ruled.require_finite(file)?;
                 ruled.picture(file, selection)
             } else {
-                Picture {
-                    file: file.display().to_string(),
-                    ..Picture::checking(scenario, selection)
-                }
+                Picture::checking(scenario, selection).in_file(file)
             };
             if picture.violations.is_empty() {
                 require_sound_program(file)?;
@@ -290,7 +287,7 @@ impl Replay {
         }
         if self.json {
             let trace = self.trace.then(|| trace_json(scenario)).transpose()?;
-            let json = serde_json::to_string(&Json { picture: Annotated::of(picture), trace })?;
+            let json = serde_json::to_string(&Json { picture, trace })?;
             return print(&format!("{json}\n"));
         }
         let whole = || trace_text(scenario) + &picture.text_of_further_violations();
@@ -304,7 +301,7 @@ impl Replay {
 #[derive(Serialize)]
 struct Json<'p> {
     #[serde(flatten)]
-    picture: Annotated<'p>,
+    picture: &'p Picture,
     #[serde(skip_serializing_if = "Option::is_none")]
     trace: Option<Box<RawValue>>,
 }

@@ -16,7 +16,7 @@ use highwater_engine::scenario::{Expectation, ScenarioFile, text_in};
 use highwater_engine::search::shrink::{Shrinker, Target};
 use highwater_registry::Registration;
 use highwater_render::Picture;
-use highwater_render::unstable::story_after;
+use highwater_render::story_after;
 use indicatif::ProgressBar;
 use serde_json::json;
 use std::path::PathBuf;

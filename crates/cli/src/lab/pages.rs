@@ -51,7 +51,7 @@ impl Pages {
         file: &Path,
         picture: Picture,
     ) -> Result<FindingPage, Failed> {
-        let picture = Picture { file: file.display().to_string(), ..picture };
+        let picture = picture.in_file(file);
         let name = file.file_stem().unwrap_or_default().to_string_lossy().into_owned();
         let page = format!("{name}.html");
         self.add(folder.join(&page), &picture.html())?;

@@ -204,7 +204,8 @@ impl ScenarioWithRules {
     pub(crate) fn picture(&self, path: &Path, selection: Selection) -> Picture {
         let mut picture = Picture::checking(&self.file, selection);
         (picture.expectation, picture.expectation_met) = (None, None);
-        Picture { file: path.display().to_string(), title: self.title.clone(), ..picture }
+        picture.title.clone_from(&self.title);
+        picture.in_file(path)
     }
 
     /// Refuses an endless run: a replay cannot tell whether it still violates its liveness property.

@@ -40,7 +40,7 @@ pub(super) fn run<M: Checked>(journal: &Journal<'_, M>) -> (Ending, String) {
     if rules.is_empty() {
         return (Ending::LeftOut, format!("the model has no rules to disable{workarounds}"));
     }
-    let (stored, mut searches) = ((journal.project.stored)(), Vec::new());
+    let (stored, mut searches) = ((journal.plan.stored)(), Vec::new());
     for rule in &rules {
         let without = match ablated(&plan.model, rule) {
             Ok(without) => without,

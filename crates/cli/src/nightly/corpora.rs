@@ -23,7 +23,7 @@ const REGRESSIONS: &str = "corpus regressions";
 /// If a folder cannot be read, unless it is optional and missing.
 pub(super) fn run<M: Checked>(journal: &Journal<'_, M>) -> Result<(), NightlyError> {
     let listed = |folder: &Path, files: std::io::Result<Vec<PathBuf>>| match files {
-        Err(error) if error.kind() == ErrorKind::NotFound && journal.project.is_corpus_optional => {
+        Err(error) if error.kind() == ErrorKind::NotFound && journal.plan.is_corpus_optional => {
             Ok(Vec::new())
         }
         files => files.map_err(|error| {
@@ -48,7 +48,7 @@ fn regressions<M: Checked>(
     folder: &Path,
     mut files: Vec<PathBuf>,
 ) -> (Ending, String) {
-    let tests = journal.project.regression_tests.iter().flat_map(|suite| suite.files);
+    let tests = journal.plan.regression_tests.iter().flat_map(|suite| suite.files);
     let tests: Vec<_> = tests.filter_map(|file| file.canonicalize().ok()).collect();
     files.retain(|file| !file.canonicalize().is_ok_and(|file| tests.contains(&file)));
     if files.is_empty() {
@@ -80,7 +80,7 @@ fn note_changed<M: Checked>(journal: &Journal<'_, M>, changed: Vec<(&PathBuf, St
     let mut findings: BTreeMap<Option<String>, (NightlyFinding, Symptoms)> = BTreeMap::new();
     for (file, text) in changed {
         let signature = format!("regression-{}", file.file_stem().unwrap_or_default().display());
-        let (key, unexpected) = (journal.project.picture)(file).and_then(unexpected).unzip();
+        let (key, unexpected) = (journal.plan.picture)(file).and_then(unexpected).unzip();
         let (finding, symptoms) = findings.entry(key).or_insert_with(|| {
             let finding = NightlyFinding::other(signature.clone(), REGRESSIONS, text);
             (NightlyFinding { count: 0, ..finding.saved_in(Some(file)) }, Symptoms::default())
@@ -145,7 +145,7 @@ fn inputs<M: Checked>(
 
 /// The end of a stage without files.
 fn empty<M: Checked>(journal: &Journal<'_, M>, why: String) -> (Ending, String) {
-    (if journal.project.is_corpus_optional { Ending::LeftOut } else { Ending::NotRun }, why)
+    (if journal.plan.is_corpus_optional { Ending::LeftOut } else { Ending::NotRun }, why)
 }
 
 /// The files of a stage.

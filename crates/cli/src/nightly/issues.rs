@@ -1,7 +1,7 @@
 //! Tells a team on GitHub what is new: an issue for a new cause, and a comment for a new finding of a known one.
 
 use super::github::{self, BODY_MAX, Issue, TITLE};
-use crate::report::{NightlyFinding, NightlyResult, Symptoms, released};
+use crate::report::{NightlyFinding, NightlyResult, Symptoms, stored_symptoms};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
@@ -10,16 +10,6 @@ const RECORD: [&str; 2] = ["<!-- highwater ", " -->"];
 
 /// Names the issue of findings that are not shrunk.
 const NOT_SHRUNK: &str = "not-shrunk";
-
-/// Opens an issue for each cause that has none, and adds new findings of the others to theirs, as comments. An issue
-/// counts if it is open, or was closed without a fix. Returns the signatures of new issues.
-///
-/// # Errors
-/// If `gh` cannot be run, or fails: its arguments and its output. The other issues are opened all the same.
-pub fn open_issues(result: &NightlyResult) -> Result<Vec<String>, String> {
-    let IssueUpdates { opened, errors, .. } = update_issues(result);
-    if errors.is_empty() { Ok(opened) } else { Err(errors.join("\n")) }
-}
 
 /// The signatures of new issues, the issues with new comments, and the failures of `gh`.
 #[derive(Default)]
@@ -58,10 +48,14 @@ impl Record {
 
     /// The sum of the records of an issue and its comments. An issue of an earlier release has only its text.
     fn of_issue(Issue { signature, text, .. }: &Issue) -> Self {
-        let symptoms = released::symptoms_in(signature, text);
+        let symptoms = stored_symptoms::symptoms_in(signature, text);
         let signatures = symptoms.first.iter().cloned().chain([signature.clone()]).collect();
-        let mut all =
-            Self { model: released::model_in(text), signatures, symptoms, ..Self::default() };
+        let mut all = Self {
+            model: stored_symptoms::model_in(text),
+            signatures,
+            symptoms,
+            ..Self::default()
+        };
         let records =
             text.lines().filter_map(|it| it.strip_prefix(RECORD[0])?.strip_suffix(RECORD[1]));
         for record in records.filter_map(|json| serde_json::from_str::<Self>(json).ok()) {
@@ -106,7 +100,8 @@ impl Record {
     }
 }
 
-/// As [`open_issues`].
+/// Opens an issue for each cause that has none, and adds new findings of the others to theirs, as comments. An issue
+/// counts if it is open, or was closed without a fix. If `gh` fails for one, the others are opened all the same.
 pub(crate) fn update_issues(result: &NightlyResult) -> IssueUpdates {
     let mut updates = IssueUpdates::default();
     if result.findings.is_empty() {
@@ -195,7 +190,7 @@ fn packed<'f>(
     for (finding, record) in findings {
         let section = format!(
             "\n{}\n{}",
-            released::without_symptoms(&finding.section("###")),
+            stored_symptoms::without_symptoms(&finding.section("###")),
             record.hidden()
         );
         match texts.last_mut().filter(|text| text.len() + section.len() <= BODY_MAX) {

@@ -1,7 +1,7 @@
 //! The results of a nightly run so far. Any thread may add to them, and each change is published at once.
 
 use super::backlog::Backlog;
-use super::plan::{Plan, Project};
+use super::plan::Plan;
 use super::saved::SavedRuns;
 use super::sighted::Search;
 use crate::report::{
@@ -23,7 +23,6 @@ use std::time::Instant;
 /// A nightly run in progress.
 pub(crate) struct Journal<'p, M: Checked> {
     pub(super) plan: &'p Plan<'p, M>,
-    pub(super) project: &'p Project<'p, M>,
     pub(super) proceed: &'p (dyn Fn() -> bool + Sync),
     limitations: Limitations,
     /// No step of the model runs under this lock, because a step may never end.
@@ -50,25 +49,21 @@ pub(super) struct State<M: Checked> {
 
 impl<'p, M: Checked> Journal<'p, M> {
     /// Begins a nightly run, and publishes that it is incomplete.
-    pub(crate) fn new(
-        plan: &'p Plan<'p, M>,
-        project: &'p Project<'p, M>,
-        proceed: &'p (dyn Fn() -> bool + Sync),
-    ) -> Self {
+    pub(crate) fn new(plan: &'p Plan<'p, M>, proceed: &'p (dyn Fn() -> bool + Sync)) -> Self {
         let state = State {
-            stages: project.configuration.iter().cloned().collect(),
+            stages: plan.configuration.iter().cloned().collect(),
             running: ("start".into(), Instant::now()),
             others: Vec::new(),
             saved: SavedRuns::default(),
-            backlog: Backlog::new(project.shrink_for),
+            backlog: Backlog::new(plan.shrink_for),
             search: None,
             tally: Tally::new::<M>(),
             sightings: Vec::new(),
             unwritten: BTreeSet::new(),
             has_ended: false,
         };
-        let limitations = Limitations::of(project.widest(plan));
-        let journal = Self { plan, project, proceed, limitations, state: Mutex::new(state) };
+        let limitations = Limitations::of(plan.widest());
+        let journal = Self { plan, proceed, limitations, state: Mutex::new(state) };
         journal.change(|_| ());
         journal
     }
@@ -81,8 +76,8 @@ impl<'p, M: Checked> Journal<'p, M> {
     pub(super) fn change(&self, change: impl FnOnce(&mut State<M>)) {
         let mut state = self.state();
         change(&mut state);
-        if let Some(publish) = self.project.publish.filter(|_| !state.has_ended) {
-            publish(&self.result(&state));
+        if !state.has_ended {
+            (self.plan.publish)(&self.result(&state));
         }
     }
 
@@ -135,7 +130,7 @@ impl<'p, M: Checked> Journal<'p, M> {
 
     /// The model with the widest bounds.
     pub(crate) fn widest(&self) -> &'p M {
-        self.project.widest(self.plan)
+        self.plan.widest()
     }
 
     /// The shrunk run in a file.

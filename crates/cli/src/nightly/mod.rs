@@ -26,13 +26,11 @@ mod targets;
 
 pub(crate) use budget::quarter_of;
 pub use highwater_fuzzing::FuzzTarget;
-pub use issues::open_issues;
 pub(crate) use issues::update_issues;
 pub(crate) use journal::Journal;
-pub(crate) use plan::Project;
 pub use plan::{FuzzPlan, NightlyError, Plan, Replayed};
 
-use crate::report::{Ending, NightlyFinding, NightlyResult, Stage};
+use crate::report::{Ending, NightlyFinding, Stage};
 use highwater_base::stop;
 use highwater_engine::model::Checked;
 use highwater_engine::run::Scenario;
@@ -40,41 +38,16 @@ use highwater_engine::watch::Unfinished;
 use saved::FailingRun;
 use std::time::{Duration, Instant};
 
-/// Runs all planned stages on the current rayon pool. `proceed` can end it early; `on_stage` is called at the start of
-/// each stage. A file that cannot be read or written makes the result incomplete.
-///
-/// # Errors
-/// If a folder of the corpus cannot be read.
-pub fn run<M: Checked>(
-    plan: &Plan<'_, M>,
-    proceed: impl Fn() -> bool + Sync,
-    mut on_stage: impl FnMut(&str),
-) -> Result<NightlyResult, NightlyError> {
-    let project = Project {
-        is_corpus_optional: false,
-        no_fuzz_reason: "as requested".into(),
-        wider: None,
-        configuration: None,
-        regression_tests: None,
-        sequences_max: u64::MAX,
-        shrink_for: quarter_of(plan.duration),
-        stored: &Vec::new,
-        picture: &|_| None,
-        publish: None,
-        on_saved: &|_, _| (),
-    };
-    let journal = Journal::new(plan, &project, &proceed);
-    journal.run(&mut on_stage)?;
-    Ok(journal.end())
-}
-
 impl<M: Checked> Journal<'_, M> {
-    /// Runs all stages, as [`run`] does.
+    /// Runs all stages on the current rayon pool. A file that cannot be read or written makes the result incomplete.
+    ///
+    /// # Errors
+    /// If a folder of the corpus cannot be read.
     pub(crate) fn run(&self, on_stage: &mut dyn FnMut(&str)) -> Result<(), NightlyError> {
         on_stage("corpus");
         corpora::run(self)?;
         let mut reserved = Duration::ZERO;
-        if let Some(suite) = &self.project.regression_tests {
+        if let Some(suite) = &self.plan.regression_tests {
             let (time, started) = (searches::time_of(self.plan) / 4, Instant::now());
             on_stage(Stage::REGRESSION_TESTS);
             self.stage(Stage::REGRESSION_TESTS, || regression_tests::run(self, suite, time));

@@ -37,38 +37,34 @@ pub struct Plan<'p, M: Checked> {
     pub corpus: PathBuf,
     /// The fuzz crate and its corpora; `None` leaves out fuzzing.
     pub fuzz: Option<FuzzPlan>,
-}
-
-/// The parts of a run that only the command has. They are not in [`Plan`], because programs build that by a literal.
-pub(crate) struct Project<'p, M: Checked> {
     /// Whether a folder of the corpus may be missing or empty.
-    pub(crate) is_corpus_optional: bool,
+    pub is_corpus_optional: bool,
     /// The reason why [`Plan::fuzz`] is `None`.
-    pub(crate) no_fuzz_reason: String,
+    pub no_fuzz_reason: String,
     /// The model with the larger bounds of `search`, if it has any, and the options that give the smaller ones.
-    pub(crate) wider: Option<(M, String)>,
+    pub wider: Option<(M, String)>,
     /// The stage that names the configuration.
-    pub(crate) configuration: Option<Stage>,
+    pub configuration: Option<Stage>,
     /// The regression tests, if a folder of them is named. The nightly run sets their time.
-    pub(crate) regression_tests: Option<Suite<'p>>,
+    pub regression_tests: Option<Suite<'p>>,
     /// The most sequences of a search, and the most states of a proof.
-    pub(crate) sequences_max: u64,
+    pub sequences_max: u64,
     /// The time for shrinking, in all stages together.
-    pub(crate) shrink_for: Duration,
+    pub shrink_for: Duration,
     /// Reads the stored scenarios of the model, which may show that a rule is needed.
-    pub(crate) stored: &'p (dyn Fn() -> Vec<Scenario<M>> + Sync),
+    pub stored: &'p (dyn Fn() -> Vec<Scenario<M>> + Sync),
     /// Draws a scenario file of any model.
-    pub(crate) picture: &'p (dyn Fn(&Path) -> Option<Picture> + Sync),
+    pub picture: &'p (dyn Fn(&Path) -> Option<Picture> + Sync),
     /// Receives the result so far, after each change.
-    pub(crate) publish: Option<&'p (dyn Fn(&NightlyResult) + Sync)>,
+    pub publish: &'p (dyn Fn(&NightlyResult) + Sync),
     /// Receives each violated invariant, once its first scenario is saved and published.
-    pub(crate) on_saved: &'p (dyn Fn(&str, &Path) + Sync),
+    pub on_saved: &'p (dyn Fn(&str, &Path) + Sync),
 }
 
-impl<M: Checked> Project<'_, M> {
+impl<M: Checked> Plan<'_, M> {
     /// The model with the widest bounds.
-    pub(crate) fn widest<'m>(&'m self, plan: &'m Plan<'_, M>) -> &'m M {
-        self.wider.as_ref().map_or(&plan.model, |(wider, _)| wider)
+    pub fn widest(&self) -> &M {
+        self.wider.as_ref().map_or(&self.model, |(wider, _)| wider)
     }
 }
 

@@ -27,7 +27,7 @@ pub(super) fn run<M: Checked>(journal: &Journal<'_, M>, time: Duration) -> (Endi
     let proceed = || (journal.proceed)() && started.elapsed() < time;
     let mut task = Task::new(model.usual_of_states());
     (task.fixed, task.climbs_on, task.proceed) = (fixed, true, &proceed);
-    task.states_max = task.states_max.min(journal.project.sequences_max);
+    task.states_max = task.states_max.min(journal.plan.sequences_max);
     task.memory_max = memory::budget(None).map_or(u64::MAX, |it| it as u64);
     let ladder = match stop::within(Some(time), || model.explore_any_network(&task)) {
         Ok(ladder) => ladder,

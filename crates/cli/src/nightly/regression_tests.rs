@@ -8,7 +8,7 @@ use highwater_base::files::name_of;
 use highwater_base::text::counted;
 use highwater_engine::model::Checked;
 use highwater_render::TEXT_WIDTH;
-use highwater_render::unstable::story_first;
+use highwater_render::story_first;
 use std::collections::BTreeMap;
 use std::path::Path;
 use std::time::Duration;

@@ -34,7 +34,7 @@ impl<M: Checked> Journal<'_, M> {
             if let Err(error) = finding.replayable_json() {
                 self.cannot_write(&file, &error);
             } else if self.state().saved.announced.insert(finding.property) {
-                (self.project.on_saved)(finding.property.name(), &file);
+                (self.plan.on_saved)(finding.property.name(), &file);
             }
         }
     }

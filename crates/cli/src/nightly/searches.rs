@@ -32,7 +32,7 @@ pub(super) fn run<M: Checked>(
     on_stage: &mut dyn FnMut(&str),
 ) {
     let (plan, profiles) = (journal.plan, journal.plan.sequences.profiles);
-    let models = match &journal.project.wider {
+    let models = match &journal.plan.wider {
         None => vec![(&plan.model, String::new())],
         Some((wider, options)) => {
             vec![(wider, String::new()), (&plan.model, format!(" {options}"))]
@@ -48,7 +48,7 @@ pub(super) fn run<M: Checked>(
             let name = profile.map_or(String::new(), |profile| format!(" {}", profile.name));
             let name = format!("search{name}{options}");
             on_stage(&name);
-            let most = journal.project.sequences_max;
+            let most = journal.plan.sequences_max;
             let share = match profile {
                 Some(_) => {
                     (of_profile, most.div_ceil(u64::from(PARTS - 1) * profiles.len() as u64))
@@ -127,7 +127,7 @@ pub(super) fn hidden<M: Checked>(journal: &Journal<'_, M>, stage: &str) -> (Endi
     journal.state().backlog.budget.share = Share::All;
     let (model, started) = (journal.widest(), Instant::now());
     let number =
-        journal.state().tally.sequences.max(HIDDEN_SEQUENCES).min(journal.project.sequences_max);
+        journal.state().tally.sequences.max(HIDDEN_SEQUENCES).min(journal.plan.sequences_max);
     let (start, limit) = (range(journal.plan.shard).start, quarter_of(journal.plan.duration));
     let (mut searched, mut sequences) = (model.title(), 0);
     while let Some(corrected) = journal.corrected(model)

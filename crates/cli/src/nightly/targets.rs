@@ -39,7 +39,7 @@ pub(super) fn run<M: Checked>(journal: &Journal<'_, M>, on_stage: &mut dyn FnMut
     let Some(plan) = journal.plan.fuzz.as_ref().filter(|_| !targets.is_empty()) else {
         let why = match targets {
             [] => "the model registers no fuzz targets",
-            _ => &journal.project.no_fuzz_reason,
+            _ => &journal.plan.no_fuzz_reason,
         };
         return journal.stage("fuzz", || (Ending::LeftOut, why.into()));
     };

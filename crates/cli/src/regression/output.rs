@@ -4,9 +4,9 @@ use super::{Outcome, Regression};
 use crate::lab::Exit;
 use highwater_base::text::{counted, printable};
 use highwater_engine::run::Phase;
-use highwater_engine::unstable::NOT_JUDGED;
+use highwater_engine::test_scope::NOT_JUDGED;
 use highwater_render::Picture;
-use highwater_render::unstable::with_story;
+use highwater_render::with_story;
 use serde_json::{Value, json};
 
 /// The numbers of a run's refused operations, and of all.

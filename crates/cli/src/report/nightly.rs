@@ -2,7 +2,7 @@
 
 use crate::report::coverage::{Coverage, SYMPTOMS, coverage_nonsense};
 use crate::report::{
-    Confidence, NightlyFinding, NightlyVerdict, Searched, Symptoms, by_cause, released,
+    Confidence, NightlyFinding, NightlyVerdict, Searched, Symptoms, by_cause, stored_symptoms,
 };
 use highwater_base::sort;
 use highwater_base::text::counted;
@@ -110,7 +110,9 @@ impl NightlyResult {
             all.add(it);
             all
         });
-        all.unwrap_or_else(|| released::symptoms_in(&finding.signature, &finding.explanation))
+        all.unwrap_or_else(|| {
+            stored_symptoms::symptoms_in(&finding.signature, &finding.explanation)
+        })
     }
 
     /// The findings by probable cause, in their order. Those that are not shrunk and resemble no other form one group.

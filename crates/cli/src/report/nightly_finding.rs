@@ -7,7 +7,7 @@ use highwater_engine::model::Checked;
 use highwater_engine::run::{Failure, NO_PANIC, Scenario};
 use highwater_engine::scenario::Found;
 use highwater_engine::watch::{PanicWords, Unfinished};
-use highwater_render::unstable::story_first;
+use highwater_render::story_first;
 use highwater_render::{Picture, TEXT_WIDTH};
 use highwater_types::PropertyId;
 use serde::{Deserialize, Serialize};

@@ -5,7 +5,7 @@ use crate::report::merge::add_numbers;
 use crate::report::summary::Label;
 use crate::report::{Ending, NightlyResult, NightlyVerdict, Stage, Summary};
 use highwater_base::text::counted;
-use highwater_engine::unstable::Gap;
+use highwater_engine::test_scope::Gap;
 
 /// Begins the end of a stage's text, if the stage has left out a part of its work.
 pub(crate) const PARTLY: &str = "; NOT CHECKED: ";

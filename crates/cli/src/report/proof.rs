@@ -13,7 +13,7 @@ use highwater_base::text::{counted, cut, printable};
 use highwater_engine::any_network::{End, Ladder, Rung, Task};
 use highwater_engine::model::Checked;
 use highwater_engine::run::NO_PANIC;
-use highwater_engine::unstable::{Gap, TestScope};
+use highwater_engine::test_scope::{Gap, TestScope};
 use highwater_engine::vocabulary::Claim;
 use highwater_types::{PropertyId, Selection};
 use serde_json::{Value, json};

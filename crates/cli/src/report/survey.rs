@@ -6,7 +6,6 @@ use crate::report::{SearchResult, Summary};
 use highwater_base::sort;
 use highwater_base::text::counted;
 use highwater_render::{Bar, Cell, Survey};
-use serde::Deserialize;
 use serde_json::Value;
 
 /// The page of a finding.
@@ -21,16 +20,11 @@ pub struct FindingPage {
 }
 
 /// The coverage of a search: operations and their outcomes, properties, branches of the protocol, and findings.
-pub fn of_search(result: &Value, pages: &[FindingPage]) -> String {
+pub fn of_search(result: &SearchResult, pages: &[FindingPage]) -> String {
     let mut survey = Survey::new("Search coverage", "search");
     survey.links("Found", pages.iter().map(|one| (&*one.name, &*one.page)));
-    add_coverage(&mut survey, &Coverage::read(&result["coverage"]));
-    // Programs can pass any JSON.
-    let summary = SearchResult::deserialize(result).map_or_else(
-        |_| Summary::new(format!("{}: {}", words(&result["verdict"]), words(&result["variant"]))),
-        |result| result.summary(),
-    );
-    summary.page(survey)
+    add_coverage(&mut survey, &Coverage::read(&result.coverage));
+    result.summary().page(survey)
 }
 
 /// Adds the counts of searches. Operations that the model lacks are left out.

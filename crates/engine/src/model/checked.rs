@@ -8,7 +8,7 @@ use crate::panel::{Notices, Story};
 use crate::recoveries::Recoveries;
 use crate::search::Sequences;
 use crate::search::shrink::Target;
-use crate::unstable::Hooks;
+use crate::test_scope::TestScope;
 use crate::vocabulary::Claim;
 use highwater_base::dice::Dice;
 use highwater_types::{Evidence, Findings, Numbered, PropertyId, Renaming, Selection};
@@ -47,9 +47,10 @@ pub trait Checked: Model {
         Vec::new()
     }
 
-    /// The [unstable](crate::unstable) hooks of nodes; `None` for other models.
+    /// The scope of a search, or else of an exploration; `None` unless the model has nodes.
     #[doc(hidden)]
-    fn unstable_hooks(&self) -> Option<&dyn Hooks> {
+    fn test_scope(&self, is_search: bool) -> Option<TestScope> {
+        let _ = is_search;
         None
     }
 

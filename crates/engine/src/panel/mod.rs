@@ -18,7 +18,7 @@ pub use difference::Difference;
 pub use legend::{Legend, Mark};
 pub use log::{Log, LogEntry};
 pub use notices::{Notice, Notices};
-pub use story::{Arrival, Event, EventKind, Fate, Message, Record, Story, Tone, Value};
+pub use story::{Arrival, Event, EventKind, Fate, Message, Record, Stall, Story, Tone, Value};
 
 use std::fmt::Debug;
 

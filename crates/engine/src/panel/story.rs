@@ -1,6 +1,6 @@
 //! Events of one operation: at actors, and messages between them.
 
-use crate::panel::Look;
+use crate::panel::{Look, Looks};
 use serde::Serialize;
 use std::collections::HashMap;
 
@@ -232,6 +232,17 @@ pub struct Record {
     pub details: serde_json::Value,
 }
 
+/// What a report shows of a failed recovery, besides its events.
+#[derive(Clone, Debug, Serialize)]
+pub struct Stall {
+    /// What has happened in the recovery. It completes "After operation 3, ".
+    pub summary: String,
+    /// Roles, faults, lags and requests by tick, for a page to draw.
+    pub plot: serde_json::Value,
+    /// The looks of all actors, for each event of the kind `stall_looks`.
+    pub looks: Vec<Vec<Looks>>,
+}
+
 /// Collects the events and messages that a model reports while it applies operations, and matches each message
 /// with its arrival.
 #[derive(Debug, Default)]
@@ -246,6 +257,9 @@ pub struct Story {
     last_arrived: Option<usize>,
     answer: Option<String>,
     records: Option<Vec<Record>>,
+    /// Set if the run ends with a stall.
+    #[doc(hidden)]
+    pub stall: Option<Stall>,
 }
 
 impl Story {
@@ -289,8 +303,15 @@ impl Story {
         self.places.insert(id, place);
     }
 
+    /// Reports a message that has no id, because it is sent and delivered at once.
+    #[doc(hidden)]
+    pub fn send_and_deliver(&mut self, from: usize, to: usize, words: String) {
+        let index = self.add_message(from, to, words);
+        self.deliver_at(index);
+    }
+
     /// Reports that a message is sent, and returns its index.
-    pub(crate) fn add_message(&mut self, from: usize, to: usize, words: String) -> usize {
+    fn add_message(&mut self, from: usize, to: usize, words: String) -> usize {
         let place = self.messages.len();
         self.messages.push(Message { from, to, words, arrivals: Vec::new(), duplicated: false });
         self.push(&EventKind::SENT, Some(from), Vec::new(), Some(place));
@@ -305,7 +326,7 @@ impl Story {
     }
 
     /// Reports that the message with this index arrives.
-    pub(crate) fn deliver_at(&mut self, place: usize) {
+    fn deliver_at(&mut self, place: usize) {
         self.arrive(place, Fate::Delivered, "");
         self.push(&EventKind::DELIVERED, Some(self.messages[place].to), Vec::new(), Some(place));
     }

@@ -21,23 +21,12 @@ pub static STALL_REPEATED: EventKind = EventKind::new("stall_repeated", "{}");
 /// The final fields and timers of a node that is stuck.
 pub static STALL_FIELDS: EventKind = EventKind::new("stall_fields", "{}");
 /// The nodes with further steps that keep repeating.
-#[doc(hidden)]
 pub static STALL_OMITTED: EventKind = EventKind::new("stall_omitted", "further steps repeat at {}");
 /// Follows the step that violates a claim.
-#[doc(hidden)]
 pub static STALL_VIOLATES: EventKind =
     EventKind { tone: Tone::Bad, ..EventKind::new("stall_violates", "this step is the violation") };
 
-// Lanes show none of the following.
-
-/// What has happened in the recovery. It completes "After operation 3, ".
-#[doc(hidden)]
-pub static STALL_SUMMARY: EventKind = EventKind::new("stall_summary", "");
-/// The data of a page's plot, as JSON.
-#[doc(hidden)]
-pub static STALL_PLOT: EventKind = EventKind::new("stall_plot", "");
-/// The looks of all actors after the preceding event, as JSON.
-#[doc(hidden)]
+/// Marks the moment of the next [`Stall::looks`](crate::panel::Stall::looks). Lanes do not show it.
 pub static STALL_LOOKS: EventKind = EventKind::new("stall_looks", "");
 
 /// The events that make up the sections of a stall.

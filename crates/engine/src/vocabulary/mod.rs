@@ -1,7 +1,6 @@
 //! The values that one crate writes into a report and another recognizes.
 //!
-//! Pictures and results are public types that cannot gain fields, so some facts travel as texts. Writers and readers,
-//! also the scripts of pages, take these texts from here.
+//! Writers and readers, also the scripts of pages, take them from here.
 
 mod claim;
 pub mod events;

@@ -8,6 +8,9 @@ use std::fmt;
 pub struct Call(pub &'static str);
 
 impl Call {
+    pub const OPTION_VALUES: Self = Self(r#".varying("NAME", [...])"#);
+    pub const ELECTABLE: Self = Self("`.with_electable::<Controller>()`");
+    pub const REFUSING_BELOW_MIN_INSYNC: Self = Self("`.refusing_below_min_insync()`");
     pub const WITHOUT_READS: Self = Self("call `without_reads`");
     pub const SERVING_UNDER_LOAD: Self = Self("`.serving_under_load()`");
     pub const FAILING_OVER: Self = Self("`.failing_over()`");

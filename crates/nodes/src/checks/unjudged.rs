@@ -6,7 +6,7 @@ use crate::progress::{Reason, Recovered};
 use crate::world::setup::Setup;
 use highwater_base::text::lasting;
 use highwater_engine::panel::{Notice, Notices};
-use highwater_engine::unstable::{NOT_JUDGED, counter_in_words};
+use highwater_engine::test_scope::{NOT_JUDGED, counter_in_words};
 
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Unjudged {

@@ -21,7 +21,7 @@ use highwater_engine::run::{NO_PANIC, caught};
 use highwater_engine::search::Sequences;
 use highwater_engine::search::shrink::Target;
 use highwater_engine::symmetry;
-use highwater_engine::unstable::{Hooks, TestScope};
+use highwater_engine::test_scope::TestScope;
 use highwater_engine::vocabulary::Claim;
 use highwater_invariants::{Evidence, Findings, PropertyId, Renaming, Selection};
 
@@ -77,12 +77,6 @@ impl<N: Node> Nodes<N> {
     }
 }
 
-impl<N: Node> Hooks for Nodes<N> {
-    fn test_scope(&self, is_search: bool) -> TestScope {
-        scope::of(self, is_search)
-    }
-}
-
 impl<N: Node> Checked for Nodes<N> {
     type Ghost = Ghost<N>;
 
@@ -98,8 +92,8 @@ impl<N: Node> Checked for Nodes<N> {
         scope::by_topic(self, is_search)
     }
 
-    fn unstable_hooks(&self) -> Option<&dyn Hooks> {
-        Some(self)
+    fn test_scope(&self, is_search: bool) -> Option<TestScope> {
+        Some(scope::of(self, is_search))
     }
 
     fn usual(&self) -> Selection {

@@ -6,7 +6,7 @@ use crate::downtime::Downtime;
 use crate::generated::Campaign;
 use crate::generated::fitted::{Fitted, Fitter};
 use highwater_engine::run::Scenario;
-use highwater_registry::plan::{Action, NodeAction, Plan};
+use highwater_registry::plan::{Action, Plan};
 use std::collections::BTreeSet;
 use xxhash_rust::xxh3::xxh3_64_with_seed;
 
@@ -82,7 +82,7 @@ impl<'h> Choice<'h> {
 /// links are affected, since there are too many combinations.
 fn situations(plan: &Plan) -> BTreeSet<Vec<String>> {
     let (mut down, mut links, mut last) = (Vec::new(), BTreeSet::new(), String::new());
-    let mut situations = BTreeSet::new();
+    let (mut situations, has_nodes) = (BTreeSet::new(), !plan.nodes.is_empty());
     for action in plan.stages.iter().flat_map(|stage| &stage.actions) {
         let mut now = None;
         match action {
@@ -90,13 +90,8 @@ fn situations(plan: &Plan) -> BTreeSet<Vec<String>> {
             Action::Stop { node } => down.push((node.clone(), "is shut down")),
             Action::LosePower { node } => down.push((node.clone(), "has lost its disk")),
             Action::Start { node } => down.retain(|(one, _)| one != node),
-            _ if !plan.nodes.is_empty() && NodeAction::Pause.matches(action) => {
-                let node = NodeAction::Pause.node_of(action);
-                down.extend(node.map(|node| (node.to_owned(), "is paused")));
-            }
-            _ if !plan.nodes.is_empty() && NodeAction::Resume.matches(action) => {
-                down.retain(|(one, _)| Some(one.as_str()) != NodeAction::Resume.node_of(action));
-            }
+            Action::Pause { node } if has_nodes => down.push((node.clone(), "is paused")),
+            Action::Resume { node } if has_nodes => down.retain(|(one, _)| one != node),
             Action::Cut { from, to } => drop(links.insert(("cut", from, to))),
             Action::Heal { from, to } => drop(links.remove(&("cut", from, to))),
             Action::Hold { from, to, .. } => drop(links.insert(("held", from, to))),
@@ -104,7 +99,10 @@ fn situations(plan: &Plan) -> BTreeSet<Vec<String>> {
             // The nodes that are up get a record that the others lack.
             Action::Write { .. } => now = Some("written".to_owned()),
             // The effect of a model's own operations is unknown, so each pair of consecutive ones is a situation.
-            Action::Own(_) => {
+            Action::Own(_)
+            | Action::Pause { .. }
+            | Action::Resume { .. }
+            | Action::ReplaceDisk { .. } => {
                 let name = action.name();
                 now = Some(format!("{last} {name}"));
                 last = name;

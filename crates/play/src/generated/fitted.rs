@@ -6,7 +6,7 @@ use highwater_engine::model::{Model, Operation, Outcome};
 use highwater_engine::run::{Scenario, caught};
 use highwater_registry::Registration;
 use highwater_registry::any::AnyModel;
-use highwater_registry::plan::{Ack, Action, ClusterView, NodeAction, Plan, Stage, Unplayable};
+use highwater_registry::plan::{Ack, Action, ClusterView, Plan, Stage, Unplayable};
 use serde_json::json;
 use std::collections::BTreeSet;
 
@@ -99,7 +99,7 @@ impl Fitter<'_> {
             let is_supported = match outage {
                 Outage::Kill => self.steps.is_none() || has(outage.name()),
                 Outage::Stop => has(outage.name()),
-                Outage::Pause => has(outage.name()) && has(NodeAction::Resume.name()),
+                Outage::Pause => has(outage.name()) && has("resume"),
             };
             is_supported && !self.left_out.iter().any(|out| out == outage.name())
         };

@@ -7,7 +7,7 @@ use highwater_engine::explore::{Expand, Exploration};
 use highwater_engine::model::{Checked, Fixed, Outcome, Places, RunFacts, Words};
 use highwater_engine::panel::{Notices, Story};
 use highwater_engine::search::shrink::{Case, Target};
-use highwater_engine::unstable::Hooks;
+use highwater_engine::test_scope::TestScope;
 use highwater_engine::vocabulary::Claim;
 use highwater_types::{Evidence, Findings, PropertyId, Renaming, Selection};
 
@@ -43,8 +43,8 @@ forward! {
             Checked::left_open(self, is_search)
         }
 
-        fn unstable_hooks(&self) -> Option<&dyn Hooks> {
-            Checked::unstable_hooks(self)
+        fn test_scope(&self, is_search: bool) -> Option<TestScope> {
+            Checked::test_scope(self, is_search)
         }
 
         fn must_be_seen(&self) -> Selection {

@@ -39,7 +39,8 @@ function developed(picture) {
     const told = (step.events ?? []).map((event) => events.read(event, clock));
     events.clock = null;
     const violations = picture.violations.filter((violation) => violation.step === index);
-    return { ...step, phase, operation, answer, refused, ...withStall(told, picture.stall), violations, ...state };
+    const stall = index === picture.steps.length - 1 ? picture.stall : undefined;
+    return { ...step, phase, operation, answer, refused, ...withStall(told, stall), violations, ...state };
   });
   picture.eventCount = events.count;
   picture.cycle = cycleOf(picture);
@@ -51,14 +52,12 @@ function developed(picture) {
 
 const isStallEffect = ({ kind }) => [VOCABULARY.stallEffect, VOCABULARY.stallRepeated].includes(kind.name);
 
-/** Replaces the events that only mark the data of a stall. The looks of the actors go to the event that has changed them. */
+/** The events of a step, and the data of its stall. The looks of the actors go to the event that has changed them. */
 function withStall(told, stall) {
-  const step = { events: [] };
+  const step = { events: [], summary: stall?.summary, plot: stall?.plot };
   const looks = stall?.looks.values();
   for (const event of told) {
-    if (event.kind.name === VOCABULARY.stallSummary) step.summary = stall?.summary;
-    else if (event.kind.name === VOCABULARY.stallPlot) step.plot = stall?.plot;
-    else if (event.kind.name === VOCABULARY.stallLooks) {
+    if (event.kind.name === VOCABULARY.stallLooks) {
       const cause = step.events.findLast((earlier) => !isStallEffect(earlier));
       cause.looks = looks?.next().value;
     } else {

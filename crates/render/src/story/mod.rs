@@ -1,7 +1,10 @@
 //! The story of a violation: the few steps that matter, each with its effects. Terminals, pages and issues all show it.
 
 mod effects;
+mod placement;
 mod selection;
+
+pub use placement::{story_after, story_first, with_story};
 
 use crate::Picture;
 use crate::deliveries::Delivery;
@@ -64,8 +67,14 @@ fn name_of(message: &str) -> &str {
 }
 
 impl Picture {
-    /// `None` if nothing is violated.
-    pub(super) fn story(&self) -> Option<Story> {
+    /// The picture, with the story of its first violation. Call it again after a change of the violations.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_story(self) -> Self {
+        Self { story: self.new_story(), ..self }
+    }
+
+    fn new_story(&self) -> Option<Story> {
         let candidates = selection::candidates(self, self.violations.first()?);
         let all = candidates.len();
         let chosen = selection::choose(self, candidates);
@@ -122,7 +131,7 @@ impl Picture {
 
     /// The violation and its story, `width` columns wide; empty if nothing is violated.
     pub(super) fn story_in_words(&self, width: usize) -> String {
-        let (Some(story), Some(violation)) = (self.story(), self.violations.first()) else {
+        let (Some(story), Some(violation)) = (&self.story, self.violations.first()) else {
             return String::new();
         };
         let mut text = String::from("How it happened:\n");

@@ -3,6 +3,7 @@
 use super::{Mirror, Misfit, UNKNOWN};
 use crate::line::{Line, ack_level};
 use crate::names::TraceNames;
+use crate::terms::Terms;
 use highwater_invariants::distributed::files::read_below_answer;
 use highwater_invariants::distributed::{Read, weak_reads};
 use highwater_invariants::{
@@ -35,6 +36,7 @@ impl Mirror {
         &mut self,
         line: &Line,
         called: &TraceNames,
+        terms: &Terms,
     ) -> Result<Option<Event>, Misfit> {
         let value_of = |value: &String| called.value_of(value).ok_or(UNKNOWN);
         Ok(Some(match line {
@@ -52,7 +54,7 @@ impl Mirror {
             }
             Line::Refuse { write } => return self.take_refusal(WriteId(*write)),
             Line::Ack { write, accepted } => {
-                return self.take_ack(WriteId(*write), *accepted, called);
+                return self.take_ack(WriteId(*write), *accepted, terms);
             }
             Line::Read { level, node, key, value, end } => {
                 let level =
@@ -60,9 +62,9 @@ impl Mirror {
                 let node = called.node_of(node).map_err(|_| "there is no such node")?;
                 let key = called.key_of(key).ok_or(UNKNOWN)?;
                 let (value, offset) = (value.as_ref().map(value_of).transpose()?, Offset(*end));
-                let is_unlogged = !called.terms.gaps.without_value.is_empty();
+                let is_unlogged = !terms.gaps.without_value.is_empty();
                 let value = if is_unlogged { self.value_at(node, key, offset) } else { value };
-                if level == ReadLevel::Linearizable && called.terms.lacks_hw {
+                if level == ReadLevel::Linearizable && terms.lacks_hw {
                     self.commit_read(node, offset);
                 }
                 Event::ReadServed { level, node, key, value, offset }
@@ -86,7 +88,7 @@ impl Mirror {
         &mut self,
         write: WriteId,
         accepted: bool,
-        called: &TraceNames,
+        terms: &Terms,
     ) -> Result<Option<Event>, Misfit> {
         let earlier = self.answered.get(&write).copied();
         let request @ Write { record, ack, appended } = match (self.writes.get(&write), earlier) {
@@ -97,7 +99,7 @@ impl Mirror {
             (Some(&request), _) | (None, Some((request, Answer::Failed))) => request,
             (None, _) => return Err(UNASKED),
         };
-        let commits = accepted && ack == AckLevel::AllIsr && called.terms.lacks_hw;
+        let commits = accepted && ack == AckLevel::AllIsr && terms.lacks_hw;
         // After a retry, the answer is about the copy that was committed.
         let copy = self.commits.entry_of(write);
         let copy = copy.or_else(|| commits.then(|| self.uncommitted(write))?);

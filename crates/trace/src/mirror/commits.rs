@@ -2,8 +2,7 @@
 
 use super::Mirror;
 use crate::line::Line;
-use crate::names::TraceNames;
-use crate::terms::FOLLOWER_HW;
+use crate::terms::{FOLLOWER_HW, Terms};
 use highwater_invariants::distributed::{Commits, Tracking};
 use highwater_invariants::vocabulary::commit::Demand;
 use highwater_invariants::{Entry, Event, NodeId, NodeSet, Offset, View};
@@ -21,15 +20,13 @@ impl Mirror {
         &mut self,
         node: NodeId,
         end: Offset,
-        called: &TraceNames,
+        terms: &Terms,
     ) -> Option<Event> {
         let (is_up, leads) = (self.alive.contains(node), self.leader == Some(node));
         let (replica, excuses) = (&mut self.replicas[node.index()], &mut self.commits.excuses);
         // Without `fetch` lines, a trace does not show when a follower meets its new leader.
         let may_be_behind = replica.epoch < self.epoch && replica.followed_in.is_none();
-        if (replica.epoch > replica.epoch_of_hw || may_be_behind)
-            && called.terms.waives(FOLLOWER_HW)
-        {
+        if (replica.epoch > replica.epoch_of_hw || may_be_behind) && terms.waives(FOLLOWER_HW) {
             excuses.enter_epoch(node);
         }
         let before = std::mem::replace(&mut replica.high_watermark, end);

@@ -8,7 +8,7 @@ use crate::apache::step::Step;
 use highwater_engine::model::Model;
 use highwater_engine::run::Scenario;
 use highwater_registry::plan::{
-    Ack, Action, ClusterView, NodeAction, NodeView, Plan, Playable, STARTS, Stage, Unplayable,
+    Ack, Action, ClusterView, NodeView, Plan, Playable, STARTS, Stage, Unplayable,
 };
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
@@ -120,7 +120,7 @@ impl<'m> PlanBuilder<'m> {
             Step::LosePower { .. } => actions.push(Action::LosePower { node }),
             Step::ReplaceDisk { .. } => {
                 self.new_disks = self.new_disks.with(replica);
-                let replace = NodeAction::ReplaceDisk.on(&node);
+                let replace = Action::ReplaceDisk { node: node.clone() };
                 actions.extend([Action::LosePower { node }, replace]);
             }
             Step::Start { .. } | Step::StartBehind { .. } => {

@@ -15,9 +15,7 @@ use crate::kraft::state::KraftState;
 use crate::kraft::step::Step;
 use highwater_engine::model::Model;
 use highwater_engine::run::Scenario;
-use highwater_registry::plan::{
-    Ack, Action, NodeAction, Plan, Playable, STARTS, Stage, Unplayable,
-};
+use highwater_registry::plan::{Ack, Action, Plan, Playable, STARTS, Stage, Unplayable};
 use serde_json::json;
 use std::collections::BTreeSet;
 
@@ -190,7 +188,7 @@ impl<'m> PlanBuilder<'m> {
             Step::DataLossShutdown { broker, .. } => {
                 let node = broker.to_string();
                 if self.model.settings.rules.replaces_disks() {
-                    let replace = NodeAction::ReplaceDisk.on(&node);
+                    let replace = Action::ReplaceDisk { node: node.clone() };
                     return Ok(vec![Action::LosePower { node }, replace]);
                 }
                 Action::LosePower { node }

@@ -8,8 +8,7 @@ use crate::report::{NightlyFinding, NightlyResult, NightlyVerdict, SUMMARY_FILES
 use highwater_base::page::PAGE;
 use highwater_base::parallel::lock;
 use highwater_engine::model::Checked;
-use highwater_render::Picture;
-use highwater_render::unstable::story_after;
+use highwater_render::story_after;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::Mutex;
@@ -97,7 +96,7 @@ pub(super) fn write_pages<M: Checked>(
     for finding in &mut result.findings {
         let Some(file) = &finding.file else { continue };
         let Some(example) = journal.example_in(file) else { continue };
-        let picture = Picture { file: file.clone(), ..example.picture.clone() };
+        let picture = example.picture.clone().in_file(file.as_ref());
         let page =
             format!("findings/{}.html", Path::new(file).file_stem().unwrap_or_default().display());
         match PAGE.write(&out.join(&page), &picture.html()) {

@@ -43,7 +43,7 @@ impl IndexOptions {
         names.iter().try_for_each(|name| PAGE.require_place(&self.out.join(name)))?;
         let (mut pages, mut entries) = (Pages::default(), Vec::new());
         for ((file, scenario), page) in self.files.iter().zip(&scenarios).zip(names) {
-            let picture = Picture { file: file.display().to_string(), ..Picture::of(scenario) };
+            let picture = Picture::of(scenario).in_file(file);
             pages.add(self.out.join(&page), &picture.html())?;
             entries.push(IndexEntry::of(&picture, Some(page)));
         }

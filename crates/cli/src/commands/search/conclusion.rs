@@ -100,7 +100,7 @@ impl<M: Checked> SearchRun<'_, M> {
             Some(pages.add_of(folder, file, picture?))
         };
         let found = findings.iter().filter_map(add).collect::<Result<Vec<_>, _>>()?;
-        pages.add(folder.join("search.html"), &survey::of_search(&json!(result), &found))?;
+        pages.add(folder.join("search.html"), &survey::of_search(result, &found))?;
         pages.publish(!self.search.json)
     }
 

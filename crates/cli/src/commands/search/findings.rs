@@ -14,7 +14,7 @@ use crate::report::{
 use highwater_base::{parallel, sort, stop};
 use highwater_engine::model::Checked;
 use highwater_engine::search::{Campaign, Ended, Groups, Results, Shrunk, Stop, shrink_all};
-use highwater_render::unstable::story_after;
+use highwater_render::story_after;
 use indicatif::ProgressBar;
 use serde_json::json;
 use std::collections::BTreeMap;

@@ -7,7 +7,6 @@ use crate::lab::options::ModelArguments;
 use highwater_engine::scenario::ScenarioError;
 use highwater_engine::walk::going_on;
 use highwater_render::Picture;
-use highwater_render::unstable::Annotated;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use std::num::NonZeroUsize;
@@ -109,7 +108,7 @@ pub(super) fn answer(
     };
     Ok(match asked {
         Route::Start => unreachable!("`Start` is handled above"),
-        Route::Run => as_json(&Annotated::of(&picture())),
+        Route::Run => as_json(&picture()),
         Route::Here => walked::here(&scenario, selection).to_string(),
         Route::Ahead => {
             as_json(&walked::ahead(&scenario, selection, &question.goal, question.states, go_on)?)

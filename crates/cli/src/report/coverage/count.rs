@@ -6,7 +6,7 @@ use highwater_base::account::UNCHECKED;
 use highwater_engine::model::{Checked, Kind};
 use highwater_engine::run::NO_PANIC;
 use highwater_engine::search::{Answered, Tally};
-use highwater_engine::unstable::TestScope;
+use highwater_engine::test_scope::TestScope;
 use highwater_types::{PropertyId, Selection};
 use serde_json::{Map, Value, json};
 use std::collections::BTreeMap;

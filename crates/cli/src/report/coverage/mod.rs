@@ -13,7 +13,7 @@ pub(super) use named::Named;
 pub use text::coverage_text;
 
 use crate::report::summary::scope_from_reasons;
-use highwater_engine::unstable::TestScope;
+use highwater_engine::test_scope::TestScope;
 use highwater_engine::vocabulary::Claim;
 use highwater_types::PropertyId;
 use serde::de::DeserializeOwned;
@@ -29,8 +29,7 @@ pub(super) const TEST_SCOPE: &str = "test_scope";
 /// The field of [`Coverage::remedies`].
 pub(super) const REMEDIES: &str = "remedies";
 
-/// The field in which a nightly run has the symptoms of its findings, by signature. Programs build findings by a literal,
-/// so these cannot get a field.
+/// The field in which a nightly run has the symptoms of its findings, by signature.
 pub(super) const SYMPTOMS: &str = "symptoms";
 
 // The groups of counters that nodes have.
@@ -124,7 +123,7 @@ impl InvariantCounts {
 }
 
 impl Coverage {
-    /// Takes any JSON, because programs can pass any. A missing count is 0.
+    /// A missing count is 0.
     pub fn read(json: &Value) -> Self {
         Self::deserialize(json).unwrap_or_default()
     }

@@ -9,7 +9,7 @@ use highwater_base::text::counted;
 use highwater_engine::explore::{Explored, Extent};
 use highwater_engine::model::Checked;
 use highwater_engine::run::NO_PANIC;
-use highwater_engine::unstable::{Gap, TestScope};
+use highwater_engine::test_scope::{Gap, TestScope};
 use highwater_render::{Picture, TEXT_WIDTH};
 
 /// The hint for an exploration that does not end.

@@ -9,7 +9,7 @@ use crate::report::summary::Label;
 use crate::report::survey::FindingPage;
 use highwater_engine::any_network::{End, Rung};
 use highwater_engine::model::Checked;
-use highwater_engine::unstable::Gap;
+use highwater_engine::test_scope::Gap;
 use highwater_render::{Cell, Survey};
 use std::cmp::Reverse;
 

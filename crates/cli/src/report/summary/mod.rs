@@ -11,7 +11,7 @@ mod text;
 pub(super) use scope::{scope_from_reasons, scope_of};
 pub(super) use text::ROOM;
 
-use highwater_engine::unstable::Gap;
+use highwater_engine::test_scope::Gap;
 
 #[derive(Default)]
 pub(crate) struct Summary {

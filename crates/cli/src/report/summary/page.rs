@@ -3,17 +3,14 @@
 use super::{Row, Summary, remedy_as, with_code};
 use highwater_base::text::harmless;
 use highwater_base::verdict::{CLEAN, VIOLATED};
-use highwater_render::{Cell, Survey, unstable};
+use highwater_render::{Cell, Survey};
 
 impl Summary {
     /// A page that has this summary, the sections of `survey`, and the details.
     pub(in crate::report) fn page(&self, mut survey: Survey) -> String {
         let details: Vec<_> = self.details.iter().map(|it| vec![Cell::from(it.clone())]).collect();
         survey.table("Further counts", "", &[], &details);
-        unstable::page(
-            &format!("<div class=\"head\">{}{}</div>", self.tested(), self.open()),
-            &survey,
-        )
+        survey.html_after(&format!("<div class=\"head\">{}{}</div>", self.tested(), self.open()))
     }
 
     /// The verdict, the facts and the next step.

@@ -4,11 +4,11 @@ use super::{Label, Summary};
 use crate::report::coverage::Named;
 use highwater_base::account::UNCHECKED;
 use highwater_engine::model::Checked;
-use highwater_engine::unstable::{Gap, TestScope};
+use highwater_engine::test_scope::{Gap, TestScope};
 
 /// The scope of a model's search, or else of its exploration; `None` if the model has no tables of faults and claims.
 pub(in crate::report) fn scope_of<M: Checked>(model: &M, is_search: bool) -> Option<TestScope> {
-    let mut scope = model.unstable_hooks()?.test_scope(is_search);
+    let mut scope = model.test_scope(is_search)?;
     // A part of an invariant is graver than any fault.
     let parts = model.not_applicable().into_iter().filter_map(|(name, why)| unchecked(name, why));
     scope.gaps.splice(..0, parts);

@@ -4,7 +4,7 @@ use super::{Label, ROOM, Summary};
 use crate::report::Confidence;
 use crate::report::coverage::Coverage;
 use highwater_base::text::counted;
-use highwater_engine::unstable::{Gap, counter_in_words};
+use highwater_engine::test_scope::{Gap, counter_in_words};
 
 /// The invariants that nodes get only by a claim. They are named, so that its author sees that the claim has an effect.
 const CLAIMED: [&str; 2] = ["leader-writes", "weak-reads"];

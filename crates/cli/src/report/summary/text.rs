@@ -183,7 +183,7 @@ fn rows_of(text: &str) -> usize {
 mod tests {
     use super::super::Label;
     use super::*;
-    use highwater_engine::unstable::Gap;
+    use highwater_engine::test_scope::Gap;
 
     fn with_gaps(count: usize) -> Summary {
         let mut summary = Summary::new("clean: model".into());

@@ -1,11 +1,11 @@
 //! The guarantees that a model could claim, and does not.
 
 use super::{Risk, Topic, limits};
+use crate::Fault;
 use crate::api::call::Call;
 use crate::world::Simulator;
 use crate::world::setup::Part;
-use crate::{Fault, unstable};
-use highwater_engine::unstable::Gap;
+use highwater_engine::test_scope::Gap;
 use highwater_invariants::PropertyId;
 
 struct Claim {
@@ -120,7 +120,7 @@ const CLAIMS: [Claim; 11] = [
     Claim {
         subject: "whom the controller may elect",
         verb: "show it by",
-        call: unstable::ELECTABLE,
+        call: Call::ELECTABLE,
         risk: Risk::Medium,
         listing: Listing::Never,
         is_of_safety: true,
@@ -129,7 +129,7 @@ const CLAIMS: [Claim; 11] = [
     Claim {
         subject: "appends below min.insync",
         verb: "claim",
-        call: unstable::REFUSING_BELOW_MIN_INSYNC,
+        call: Call::REFUSING_BELOW_MIN_INSYNC,
         risk: Risk::Low,
         listing: Listing::Never,
         is_of_safety: true,

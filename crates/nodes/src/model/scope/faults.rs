@@ -5,7 +5,7 @@ use crate::api::call::Call;
 use crate::api::faults::{Attribute, Faults};
 use crate::world::setup::Setup;
 use crate::{Fault, Limit, Node, Nodes};
-use highwater_engine::unstable::Gap;
+use highwater_engine::test_scope::Gap;
 
 /// A fault in words, and the risk of leaving it out.
 const fn described(fault: Fault) -> (&'static str, Risk) {

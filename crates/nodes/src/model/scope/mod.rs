@@ -8,7 +8,7 @@ mod options;
 use crate::checks::routinely_skipped;
 use crate::{Node, Nodes, any_network};
 use highwater_base::sort;
-use highwater_engine::unstable::{Gap, TestScope};
+use highwater_engine::test_scope::{Gap, TestScope};
 
 /// How likely a gap is to hide a grave bug.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

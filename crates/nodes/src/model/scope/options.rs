@@ -3,10 +3,10 @@
 use super::Topic;
 use crate::api::call::Call;
 use crate::api::varying;
-use crate::{Node, Nodes, unstable};
+use crate::{Node, Nodes};
 use highwater_base::account::first_few;
 use highwater_engine::model::Parameter;
-use highwater_engine::unstable::Gap;
+use highwater_engine::test_scope::Gap;
 
 /// The names of the options that not even a search varies.
 fn never_varied<N: Node>(model: &Nodes<N>) -> Vec<String> {
@@ -41,7 +41,7 @@ pub(super) fn gap<N: Node>(model: &Nodes<N>, is_search: bool) -> Option<Gap> {
         let free = names.iter().find(|it| !changed.contains(it));
         return Some(Gap { remedy: free.map(|it| format!("--{it} VALUE")), ..gap });
     }
-    let call = model.setup.translated(unstable::OPTION_VALUES.to_string());
+    let call = model.setup.translated(Call::OPTION_VALUES.to_string());
     if call.contains("NAME") {
         return Some(gap.closed_by(call.replace("NAME", first)));
     }

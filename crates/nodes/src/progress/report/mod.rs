@@ -19,7 +19,7 @@ use crate::world::setup::Setup;
 use crate::world::{Effects, Simulator, World, tell};
 use effects::{Before, Description};
 use highwater_engine::model::Outcome;
-use highwater_engine::panel::Story;
+use highwater_engine::panel::{Stall, Story};
 use highwater_engine::vocabulary::events;
 use journal::{Entry, Journal};
 use narrator::Narrator;
@@ -55,12 +55,12 @@ pub(crate) fn tell(simulator: Simulator<'_>, world: &World, story: &mut Story) {
         waits.push(late_end(&simulator, tick));
     }
 
+    story.stall = Some(Stall {
+        summary: summary::of(&journal, end.requests()),
+        plot: json!(Plot::of(&journal, end.requests(), stall, request)),
+        looks: Vec::new(),
+    });
     let mut narrator = Narrator { journal: &journal, effects, violating, story };
-    narrator.say(&events::STALL_SUMMARY, summary::of(&journal, end.requests()));
-    narrator.say(
-        &events::STALL_PLOT,
-        json!(Plot::of(&journal, end.requests(), stall, request)).to_string(),
-    );
     for words in waits {
         narrator.say(&events::STALL_WAITS, words);
     }

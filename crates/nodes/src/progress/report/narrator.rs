@@ -9,9 +9,7 @@ use crate::world::setup::Setup;
 use crate::{Id, Step};
 use highwater_base::debug_text;
 use highwater_engine::panel::{EventKind, Look, Looks, Story};
-use highwater_engine::unstable::tell_message;
 use highwater_engine::vocabulary::{NodeText, events};
-use serde_json::json;
 use std::collections::{BTreeMap, BTreeSet};
 
 pub(super) struct Narrator<'n, 's> {
@@ -94,7 +92,7 @@ impl Narrator<'_, '_> {
         self.story.at(entry.tick);
         if let Step::Deliver { from, to, .. } = entry.step {
             let [from, to] = [from, to].map(|it| setup.host_index(it));
-            tell_message(self.story, from, to, entry.cause(setup));
+            self.story.send_and_deliver(from, to, entry.cause(setup));
         } else {
             self.story.happen(&events::STALL_CAUSE, actor, [entry.cause(setup).into()]);
         }
@@ -117,7 +115,10 @@ impl Narrator<'_, '_> {
                 (Look::Slow, matches!(fault, Some(NodeFault::Paused | NodeFault::Slow))),
             ])
         });
-        self.say(&events::STALL_LOOKS, json!(looks.collect::<Vec<_>>()).to_string());
+        if let Some(stall) = &mut self.story.stall {
+            stall.looks.push(looks.collect());
+        }
+        self.story.happen(&events::STALL_LOOKS, None, []);
     }
 }
 

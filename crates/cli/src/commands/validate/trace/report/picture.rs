@@ -30,7 +30,7 @@ impl TraceReport {
                 step: self.step_of(it),
             }));
         }
-        picture
+        picture.with_story()
     }
 
     fn violation(&self, remark: &Remark) -> Option<ViolationPicture> {

@@ -1,14 +1,7 @@
-//! Hooks that Highwater's crates share. **Unstable:** any release may change or remove them.
+//! What a check of a model covers, and what it leaves out.
 
-use crate::panel::Story;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
-
-/// What reports ask only of nodes. [`Checked::unstable_hooks`](crate::model::Checked::unstable_hooks) returns it.
-pub trait Hooks {
-    /// The scope of a search, or else of an exploration.
-    fn test_scope(&self, is_search: bool) -> TestScope;
-}
 
 /// What a check of a model assumes, and what it leaves out.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
@@ -58,7 +51,7 @@ impl Gap {
     }
 }
 
-/// The name of a counter of skipped checks, in the words of the manual. JSON keeps the released names.
+/// The name of a counter of skipped checks, in the words of the manual. JSON has its own names, which are stable.
 pub fn counter_in_words(name: &str) -> String {
     const RENAMED: [(&str, &str); 4] = [
         ("steady clients that outlast", "sustained load that outlasts"),
@@ -71,9 +64,3 @@ pub fn counter_in_words(name: &str) -> String {
 
 /// Begins the heading of a notice about a check that a run has skipped.
 pub const NOT_JUDGED: &str = "NOT JUDGED: ";
-
-/// Reports a message that has no id, because it is sent and delivered at once.
-pub fn tell_message(story: &mut Story, from: usize, to: usize, words: String) {
-    let index = story.add_message(from, to, words);
-    story.deliver_at(index);
-}
