@@ -85,7 +85,7 @@ pub use highwater_light::invariants;
 #[doc(inline)]
 pub use highwater_light::trace;
 #[doc(hidden)]
-pub use highwater_light::{any, cluster, conform, nightly, play, report, sim, team, walk};
+pub use highwater_light::{any, cluster, conform, play, report, sim, team, walk};
 #[doc(inline)]
 pub use highwater_light::{
     collections, declare_model, explore, fuzz, lab, live, machine, model, nodes, operations, panel,

@@ -3,7 +3,7 @@
 mod check;
 mod commands;
 pub mod lab;
-pub mod nightly;
+mod nightly;
 mod regression;
 pub mod report;
 #[cfg(feature = "proptest")]

@@ -12,11 +12,11 @@ pub mod prelude;
 
 #[doc(inline)]
 pub use highwater_cli::lab;
+#[doc(hidden)]
+pub use highwater_cli::report;
 #[doc(inline)]
 #[cfg(feature = "proptest")]
 pub use highwater_cli::strategy;
-#[doc(hidden)]
-pub use highwater_cli::{nightly, report};
 #[doc(inline)]
 pub use highwater_engine::{
     collections, declare_model, explore, live, machine, model, operations, panel, property, run,

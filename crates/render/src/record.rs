@@ -371,16 +371,7 @@ impl Recorder {
 pub(crate) fn configuration_in_words<M: Model>(model: &M) -> Vec<(String, String)> {
     let parameters = model.own_parameters().into_iter();
     let shown = parameters.filter(|one| one.is_told(model) && one.scope() != Scope::Offers);
-    shown.map(|one| (one.heading(), one.in_words(model))).chain(earlier_revision(model)).collect()
-}
-
-/// The revision of the protocol, with the rules that it lacks, if there are any.
-fn earlier_revision<M: Model>(model: &M) -> Option<(String, String)> {
-    let revision = model.own_parameters().into_iter().find(|it| it.former().is_some())?;
-    let lacking = model.own_rules().into_iter().filter(|it| it.is_on(model).is_none());
-    let lacking = lacking.map(|it| it.name()).collect::<Vec<_>>().join(", ");
-    let words = format!("{} (an earlier protocol, without {lacking})", revision.in_words(model));
-    (!lacking.is_empty()).then(|| (revision.heading(), words))
+    shown.map(|one| (one.heading(), one.in_words(model))).collect()
 }
 
 /// The picture of a failure. `operations` is the length of the run.

@@ -1,6 +1,9 @@
 //! The parameters, the timeouts, and the rules.
 
 use highwater_engine::declare_model;
+use highwater_engine::machine::Field;
+use highwater_engine::migrate::ISR_DISTRIBUTED_REVISION;
+use highwater_engine::model::{Parameter, Scope};
 use std::time::Duration;
 
 /// The ticks between two heartbeats, fetches or retries of a broker. A tick is a millisecond on its clock.
@@ -24,6 +27,10 @@ declare_model! {
         pub(crate) drift: u8 = 0..=100,
         /// The number of brokers that may lose data beyond the min.insync - 1 that the protocol survives.
         pub(crate) excess_losses: usize = 0..=8,
+        /// Revision of the protocol.
+        revision: Revision,
+        /// Whether a broker may take itself for deaf at any tick, as in a proof.
+        pub(crate) any_silence: AnySilence,
 
         /// A leader refuses an ALL_ISR write while its ISR is below the minimum.
         pub(crate) refuse_below_min_insync: bool,
@@ -39,7 +46,7 @@ declare_model! {
         pub(crate) fence_old_fetches: bool,
         /// A leader ignores a fetch of a follower's earlier process, which may have had records that are lost.
         pub(crate) fence_old_processes: bool,
-        /// A follower keeps its target until it reaches it or the lag timeout passes. Without this, it is judged as in revision 2.
+        /// A follower keeps its target until it reaches it or the lag timeout passes. Without this, it must catch up within each.
         pub(crate) judge_by_targets: bool,
         /// A follower keeps pace by reaching what the leader had at an earlier fetch, since writes may never pause.
         pub(crate) keep_busy_followers: bool,
@@ -109,6 +116,8 @@ impl Default for Settings {
             leases: 1,
             drift: 25,
             excess_losses: 0,
+            revision: Revision(ISR_DISTRIBUTED_REVISION),
+            any_silence: AnySilence(false),
             refuse_below_min_insync: true,
             hold_hw_below_min_insync: true,
             join_with_inherited: true,
@@ -153,9 +162,54 @@ impl Settings {
         self.leases > 0
     }
 
+    /// Whether the controller elects without waiting for the end of a session.
+    pub(crate) const fn elects_at_once(&self) -> bool {
+        !self.judge_by_targets && !self.has_leases()
+    }
+
     /// The time on the slowest clock in which a session can pass on the fastest.
     pub(crate) fn lease(&self) -> Duration {
         let drift = if self.allow_for_drift { self.drift.into() } else { 0 };
         Duration::from_millis(SESSION.into()) * 100 / (100 + drift)
+    }
+}
+
+/// Marks each file, so that a later release knows which rules to disable in it.
+#[derive(Clone, Copy, Debug)]
+struct Revision(u8);
+
+impl Field for Revision {
+    fn parameter<M: Clone + 'static>(
+        name: &'static str,
+        help: &'static str,
+        field: fn(&mut M) -> &mut Self,
+    ) -> Option<Parameter<M>> {
+        let get = move |model: &M| field(&mut model.clone()).0.into();
+        let parameter = Parameter::new(name, help, get, move |model, value| {
+            let latest = field(model).0;
+            let unknown = || format!("this release has only the revisions 0 to {latest}");
+            (*value == latest).then_some(()).ok_or_else(unknown)
+        });
+        Some(parameter.of(Scope::Files).renewed().quiet())
+    }
+}
+
+/// For proofs: a broker counts no silence, and sends what a hearing and a deaf one would. The network may lose either
+/// message, so these runs include all others, with a sixth of each broker's states.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct AnySilence(pub bool);
+
+impl Field for AnySilence {
+    fn parameter<M: Clone + 'static>(
+        name: &'static str,
+        help: &'static str,
+        field: fn(&mut M) -> &mut Self,
+    ) -> Option<Parameter<M>> {
+        let get = move |model: &M| field(&mut model.clone()).0.into();
+        let parameter = Parameter::new(name, help, get, move |model, value| {
+            field(model).0 = value.as_bool().ok_or("give true or false")?;
+            Ok(())
+        });
+        Some(parameter.of(Scope::Files).usually(false))
     }
 }

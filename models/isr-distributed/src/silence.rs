@@ -4,13 +4,23 @@
 //! silence, it registers again in place of its heartbeats. That gets an answer, but no session. The controller is also
 //! silent while it has nothing to say, and then the answer ends the silence.
 
-use crate::config::DEAF_AFTER;
+use crate::config::{DEAF_AFTER, Settings};
 use crate::messages::Proposal;
-use crate::revision::Config;
+use std::hash::{Hash, Hasher};
 
 /// The times that a broker's tick has fired since a message of the controller, up to [`DEAF_AFTER`].
-#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct Silence(u8);
+
+/// The flags in a node's hash guide a search. A silence sets one only once it has begun.
+impl Hash for Silence {
+    fn hash<H: Hasher>(&self, hasher: &mut H) {
+        usize::from(self.0).hash(hasher);
+        if self.0 > 0 {
+            true.hash(hasher);
+        }
+    }
+}
 
 impl Silence {
     pub const fn is_deaf(self) -> bool {
@@ -21,8 +31,8 @@ impl Silence {
         self.0 = 0;
     }
 
-    pub fn on_tick(&mut self, rules: &Config) {
-        if rules.stop_when_deaf && !rules.any_silence {
+    pub fn on_tick(&mut self, rules: &Settings) {
+        if rules.stop_when_deaf && !rules.any_silence.0 {
             self.0 = DEAF_AFTER.min(self.0 + 1);
         }
     }
@@ -31,7 +41,7 @@ impl Silence {
     ///
     /// With a minimum of 1, nobody stays eligible on leaving the ISR. So a deaf leader that removed all its followers
     /// would have no successor. It misses them before it counts as deaf, so any silence holds that proposal back.
-    pub fn allows(&mut self, proposal: Proposal, rules: &Config) -> bool {
+    pub fn allows(&mut self, proposal: Proposal, rules: &Settings) -> bool {
         let is_held = proposal.isr.len() == 1 && rules.min_insync == 1 && self.0 > 0;
         if is_held {
             self.0 = DEAF_AFTER;

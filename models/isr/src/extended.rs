@@ -6,7 +6,7 @@ use crate::generate::{IGNORED, WithFixed};
 use crate::registration::{PROFILES, described, generator};
 use crate::{IsrModel, Operation, Outcome, Partition};
 use highwater_engine::model::{
-    self, BadOperation, BadParameter, Checked, Class, FormerFormat, Model, Parameter, Rule, Words,
+    self, BadOperation, BadParameter, Checked, Class, Model, Parameter, Rule, Words,
 };
 use highwater_engine::panel::{Legend, Notices, Panel, Story};
 use highwater_engine::property::{Listed, Property, PropertyGhost};
@@ -103,7 +103,6 @@ impl<P: IsrProperties> Model for Extended<P> {
         fn simpler_operations(operation: &Operation, simpler: &mut Vec<Operation>);
         fn merged(first: &Operation, second: &Operation) -> Option<Operation>;
         fn answer_in_short(answer: &Outcome) -> &'static str;
-        fn former_formats() -> &'static [FormerFormat];
         fn legend() -> Legend;
     }
 

@@ -8,8 +8,7 @@ use crate::{
 use highwater_engine::model;
 use highwater_engine::model::rows::{FromJson, ToJson, ToWords};
 use highwater_engine::model::{
-    BadOperation, BadParameter, Class, FormerFormat, Identity, Model, Operation as _, Parameter,
-    Rule, Words,
+    BadOperation, BadParameter, Class, Identity, Model, Operation as _, Parameter, Rule, Words,
 };
 use highwater_engine::panel::{Legend, Panel, Story};
 use highwater_engine::sim::Untraced;
@@ -220,10 +219,6 @@ impl Model for IsrModel {
 
     fn answer_in_words(&self, answer: &Outcome) -> String {
         answer.in_words(self.names())
-    }
-
-    fn former_formats() -> &'static [FormerFormat] {
-        &[FormerFormat { name: "isr-scenario/1", model: Some("isr"), at_the_top: &["variant"] }]
     }
 
     fn draw(&self, state: &Partition, panel: &mut Panel) {

@@ -59,13 +59,6 @@ impl AnyRegistration {
 
     /// Whether a file with this heading is one of its scenarios.
     pub(crate) fn has_written(&self, heading: &Heading) -> bool {
-        let former = self.model.facts().former_formats.iter();
-        let mut former =
-            former.filter(|former| heading.format.as_ref().is_some_and(|it| it == former.name));
-        let former = former.find_map(|former| former.model);
-        match &heading.model {
-            Some(model) => model == self.name(),
-            None => former == Some(self.name()),
-        }
+        heading.model.as_ref().is_some_and(|model| model == self.name())
     }
 }

@@ -170,9 +170,8 @@ fn parse_omitting(
         }
     }
     if let Some(Value::Object(parameters)) = fields.get_mut("parameters") {
-        // An earlier revision of the protocol lacks rules too.
-        let revised = model.own_parameters().into_iter().filter(Parameter::is_upgraded);
-        parameters.extend(revised.map(|it| (it.name().into(), it.get(model))));
+        let renewed = model.own_parameters().into_iter().filter(Parameter::is_renewed);
+        parameters.extend(renewed.map(|it| (it.name().into(), it.get(model))));
     }
     fields.extend((!optional.is_empty()).then(|| ("without".into(), optional.into())));
     let parsed = ScenarioFile::parse(model, path, Value::Object(fields).to_string().as_bytes());

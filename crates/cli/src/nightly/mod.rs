@@ -25,10 +25,9 @@ mod sighted;
 mod targets;
 
 pub(crate) use budget::quarter_of;
-pub use highwater_fuzzing::FuzzTarget;
 pub(crate) use issues::update_issues;
 pub(crate) use journal::Journal;
-pub use plan::{FuzzPlan, NightlyError, Plan, Replayed};
+pub(crate) use plan::{FuzzPlan, NightlyError, Plan, Replayed};
 
 use crate::report::{Ending, NightlyFinding, Stage};
 use highwater_base::stop;

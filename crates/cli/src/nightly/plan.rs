@@ -12,7 +12,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 /// The configuration of a nightly run.
-pub struct Plan<'p, M: Checked> {
+pub(crate) struct Plan<'p, M: Checked> {
     /// The model, with the rules to check.
     pub model: M,
     /// Whether all its rules are enabled, so that it must be clean. Ablation requires this.

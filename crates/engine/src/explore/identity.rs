@@ -2,7 +2,8 @@
 
 use crate::explore::bounds::Bounds;
 use crate::explore::origin::{INITIAL, Origin};
-use crate::model::{Model, Rule, rules_off};
+use crate::migrate::Today;
+use crate::model::{Model, rules_off};
 use highwater_base::files::program_digest;
 use serde_json::{Map, Value, json};
 use std::collections::BTreeMap;
@@ -14,10 +15,7 @@ const BUILD_FIELDS: [&str; 2] = ["highwater", "program"];
 #[derive(Clone, Debug)]
 pub(crate) struct Identity {
     fields: Map<String, Value>,
-    /// All rules of the model.
-    rules: Vec<&'static str>,
-    /// Parameters with default values.
-    usual: Vec<&'static str>,
+    today: Today,
     /// Whether states are rebuilt from their paths, which makes their encoding irrelevant.
     rebuilds_states: bool,
 }
@@ -26,9 +24,8 @@ pub(crate) struct Identity {
 struct Described {
     name: &'static str,
     title: String,
-    /// The name and value of each parameter, and whether that is its default.
-    parameters: Vec<(&'static str, Value, bool)>,
-    rules: Vec<&'static str>,
+    parameters: Vec<(&'static str, Value)>,
+    today: Today,
     without: Vec<&'static str>,
 }
 
@@ -41,23 +38,18 @@ impl Identity {
         bounds: &Bounds,
         others: &[(&str, Value)],
     ) -> Self {
-        let mut parameters = Vec::new();
-        for one in &model.own_parameters() {
-            let value = one.get(model);
-            let may_be_missing =
-                one.is_usual(model) || one.in_earlier_recoveries.as_ref() == Some(&value);
-            parameters.push((one.name(), value, may_be_missing));
-        }
-        let rules = model.own_rules().iter().map(Rule::name).collect();
+        let parameters =
+            model.own_parameters().iter().map(|it| (it.name(), it.get(model))).collect();
+        let today = Today::of(model);
         let name = model.name();
         let title = model.title();
         let without = rules_off(model);
-        Self::of(format, Described { name, title, parameters, rules, without }, bounds, others)
+        Self::of(format, Described { name, title, parameters, today, without }, bounds, others)
     }
 
     fn of(format: &str, model: Described, bounds: &Bounds, others: &[(&str, Value)]) -> Self {
         // The title names the disabled rules.
-        let all = model.parameters.iter().map(|(name, value, _)| (*name, value.to_string()));
+        let all = model.parameters.iter().map(|(name, value)| (*name, value.to_string()));
         let mut parameters = BTreeMap::new();
         parameters.extend(all.chain([("title", model.title)]));
         let common = [
@@ -72,9 +64,7 @@ impl Identity {
         ];
         let fields = common.iter().chain(others);
         let fields = fields.map(|(name, value)| ((*name).to_owned(), value.clone())).collect();
-        let usual = model.parameters.iter().filter(|(.., is_usual)| *is_usual);
-        let usual = usual.map(|(name, ..)| *name).collect();
-        Self { fields, rules: model.rules, usual, rebuilds_states: false }
+        Self { fields, today: model.today, rebuilds_states: false }
     }
 
     /// The identity for folders that store paths to states. A build that encodes states differently can resume them.
@@ -107,21 +97,13 @@ impl Identity {
 
     /// Describes the first difference from the `origin` of a folder, apart from the build.
     pub(super) fn difference(&self, origin: &Origin) -> Option<String> {
-        let (mut own, mut there) = (self.to_json(), origin.to_json().clone());
-        if there.get("without").is_none() && there["parameters"].is_object() {
-            there["without"] = json!(origin.without(&self.rules));
-        }
+        let (mut own, mut there) = (self.to_json(), origin.migrated(&self.today).to_json().clone());
         if !origin.is_of_this_program() {
-            // Other versions may describe a model differently, and lack some parameters.
+            // Another build may describe the model differently.
             for fields in [&mut own, &mut there] {
                 remove(&mut fields["parameters"], "title");
                 if self.rebuilds_states {
                     remove(fields, INITIAL);
-                }
-            }
-            for name in &self.usual {
-                if there["parameters"].get(name).is_none() {
-                    remove(&mut own["parameters"], name);
                 }
             }
         }

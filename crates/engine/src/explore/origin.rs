@@ -1,5 +1,6 @@
 //! Describes the exploration that a folder holds, so that the user need not repeat its options.
 
+use crate::migrate::{self, Today};
 use crate::model::{BadParameter, Model, Rule, without};
 use highwater_base::files::program_digest;
 use serde::{Deserialize, Serialize};
@@ -91,59 +92,25 @@ impl Origin {
     /// # Errors
     /// If this build does not support the configuration.
     pub fn configure<M: Model>(&self, mut model: M) -> Result<M, BadParameter> {
+        let current = self.migrated(&Today::of(&model));
         for parameter in model.own_parameters() {
-            let text = self.0["parameters"].get(parameter.name()).and_then(Value::as_str);
-            let value = text.and_then(|text| serde_json::from_str(text).ok());
-            if let Some(value) = value
-                .or_else(|| parameter.former())
-                .or_else(|| parameter.in_earlier_recoveries.clone())
-            {
+            let text = current.0["parameters"][parameter.name()].as_str();
+            if let Some(value) = text.and_then(|text| serde_json::from_str(text).ok()) {
                 let set = parameter.set(&mut model, &value);
                 set.map_err(|reason| BadParameter::new(parameter.name(), reason))?;
             }
         }
-        let rules = model.own_rules();
-        let rules: Vec<_> = rules.iter().map(Rule::name).collect();
-        for rule in self.without(&rules) {
+        for rule in current.texts("without") {
             let is_on = |one: &Rule<M>| one.name() == rule && one.is_on(&model) == Some(true);
             if model.own_rules().iter().any(is_on) {
-                model = without(&model, &rule)?;
+                model = without(&model, rule)?;
             }
         }
         Ok(model)
     }
 
-    /// The disabled rules. Early folders have them only in the model's title; `rules` are all rules of the model.
-    pub(super) fn without(&self, rules: &[&str]) -> Vec<String> {
-        if self.0.get("without").is_some() {
-            return self.texts("without").into_iter().map(str::to_owned).collect();
-        }
-        let title = self.0["parameters"].get("title").and_then(Value::as_str).unwrap_or_default();
-        let is_off = |rule: &&&str| {
-            ["-without-", " without "].iter().any(|before| {
-                title.match_indices(&format!("{before}{rule}")).any(|(start, found)| {
-                    let rest = &title[start + found.len()..];
-                    rest.is_empty() || rest.starts_with(',') || rest.starts_with(before)
-                })
-            })
-        };
-        rules.iter().filter(is_off).map(|rule| (*rule).to_owned()).collect()
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use serde_json::json;
-
-    #[test]
-    fn early_checkpoints_name_disabled_rules_in_the_title() {
-        let rules = ["fence", "fence-late", "wait"];
-        let off = |title: &str| {
-            Origin::new(json!({"parameters": {"title": title}})).without(&rules).join(" ")
-        };
-        assert_eq!(off("hardened-without-fence-late-without-wait"), "fence-late wait");
-        assert_eq!(off("log, published without fence without wait"), "fence wait");
-        assert_eq!(off("without fences"), "");
+    /// The description in today's form. The folder keeps its own, because its other files have the digest of that.
+    pub(super) fn migrated(&self, today: &Today) -> Self {
+        Self(migrate::checkpoint(&self.0, today))
     }
 }

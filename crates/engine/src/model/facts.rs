@@ -1,6 +1,6 @@
 //! Facts about a type of model that do not depend on its configuration, as plain data for `AnyModel`.
 
-use crate::model::{Class, FormerFormat, Identity, Model, Operation};
+use crate::model::{Class, Identity, Model, Operation};
 use crate::panel::Legend;
 
 /// Facts about a type of model.
@@ -18,8 +18,6 @@ pub struct Facts {
     pub branches: &'static [&'static str],
     /// The default bounds of an exploration.
     pub usual_bounds: &'static str,
-    /// Older file formats of the model.
-    pub former_formats: &'static [FormerFormat],
     /// Names of the symbols in its pictures.
     pub legend: Legend,
     /// [`Model::REFUSAL_CHANGES_STATE`].
@@ -43,7 +41,6 @@ impl Facts {
             describe_class: M::describe_class,
             branches: M::branches(),
             usual_bounds: M::usual_bounds(),
-            former_formats: M::former_formats(),
             legend: M::legend(),
             refusal_changes_state: M::REFUSAL_CHANGES_STATE,
             identity_is_complete: <M::State as Identity>::IS_COMPLETE,

@@ -455,11 +455,6 @@ pub trait Model: Clone + Debug + Send + Sync + 'static {
         if is_unit { Self::answer_in_short(answer).into() } else { format!("{answer:?}") }
     }
 
-    /// Older file formats of this model, from before the common one.
-    fn former_formats() -> &'static [FormerFormat] {
-        &[]
-    }
-
     /// A Rust expression for the registered model, for generated tests.
     fn in_rust(&self) -> String {
         format!("{}::default()", std::any::type_name::<Self>())
@@ -534,15 +529,4 @@ pub trait Model: Clone + Debug + Send + Sync + 'static {
     fn fix_parameters(&mut self, fixed: Fixed) {
         drop(fixed);
     }
-}
-
-/// An older format of scenario files, which only some models had.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct FormerFormat {
-    /// The value of its field `format`.
-    pub name: &'static str,
-    /// The default model, if a file names none.
-    pub model: Option<&'static str>,
-    /// Parameters that are fields of the file itself, not of its field `parameters`.
-    pub at_the_top: &'static [&'static str],
 }

@@ -1,18 +1,16 @@
 //! The part of a scenario file that names its model.
 
-use serde::Deserialize;
+use crate::migrate::implied_model;
 use serde::de::{self, Deserializer, IgnoredAny, MapAccess, Visitor};
 use serde_json::Value;
 use std::fmt;
 
 /// The fields that name the model of a file.
-#[derive(Clone, PartialEq, Eq, Debug, Default, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Heading {
     /// The format, if it has one.
-    #[serde(default)]
-    pub format: Option<Value>,
+    format: Option<Value>,
     /// The model, if it names one.
-    #[serde(default)]
     pub model: Option<Value>,
 }
 
@@ -22,6 +20,7 @@ impl Heading {
         let mut heading = Self::default();
         // Parsing stops with an error as soon as both fields are known.
         let _ = serde_json::Deserializer::from_str(text).deserialize_map(Top(&mut heading));
+        heading.model = heading.model.or_else(|| implied_model(heading.format.as_ref()?));
         heading
     }
 }

@@ -72,6 +72,11 @@ impl Path {
         self
     }
 
+    /// This path with its beginning `from` replaced by `to`. `None` if it begins otherwise.
+    pub(crate) fn moved(&self, from: &Self, to: &Self) -> Option<Self> {
+        Some(Self([&to.0, self.0.strip_prefix(&*from.0)?].concat()))
+    }
+
     /// Appends an index.
     pub(crate) fn at(mut self, index: usize) -> Self {
         self.0.push(Step::Element(index));

@@ -71,6 +71,7 @@ pub use json::OPERATIONS_MAX;
 #[doc(hidden)]
 pub use json::{parse_json, text_in, text_of};
 pub use location::Location;
+pub(crate) use location::Path;
 #[doc(hidden)]
 pub use read::{error_at, property_named};
 #[doc(hidden)]
@@ -82,7 +83,7 @@ use crate::run::{Failure, Scenario, aftermath, run};
 use highwater_types::Selection;
 use serde_json::Value;
 
-/// The format that this build writes. Older formats of models are read too.
+/// The format that this build writes. Earlier ones are migrated as they are read.
 pub const FORMAT: &str = "highwater-scenario/2";
 
 /// A scenario with the other content of its file.

@@ -1,6 +1,7 @@
-//! Reads scenario files, in the current format and in the older ones of some models.
+//! Reads scenario files.
 
-use crate::model::{BadOperation, Checked, FormerFormat, Parameter, Scope, without};
+use crate::migrate::{self, Today};
+use crate::model::{BadOperation, Checked, Parameter, Scope, without};
 use crate::run::{NO_PANIC, Phase, Scenario};
 use crate::scenario::diagnosis::{of_a_namesake, wrong_type};
 use crate::scenario::error::ScenarioError;
@@ -13,19 +14,18 @@ use highwater_types::PropertyId;
 use serde_json::{Map, Value};
 use std::path;
 
-/// The fields of a file: the current name, and the name in older formats. The second name is empty if older formats
-/// lack the field.
-const FIELDS: [(&str, &str); 10] = [
-    ("format", "format"),
-    ("name", "name"),
-    ("model", "model"),
-    ("without", "without"),
-    ("expect", "expect"),
-    ("found", "found"),
-    ("parameters", "config"),
-    ("start", ""),
-    ("cycle_from", ""),
-    ("operations", "ops"),
+/// The fields of a file.
+const FIELDS: [&str; 10] = [
+    "format",
+    "name",
+    "model",
+    "without",
+    "expect",
+    "found",
+    "parameters",
+    "start",
+    "cycle_from",
+    "operations",
 ];
 
 /// An error at a top-level field.
@@ -51,10 +51,12 @@ impl<M: Checked> ScenarioFile<M> {
     /// # Errors
     /// As [`ScenarioFile::read`].
     pub fn parse(model: &M, file: &path::Path, bytes: &[u8]) -> Result<Self, ScenarioError> {
-        let (text, json) = json_of(file, bytes)?;
-        let resolved = Fields::of(json, model.facts().former_formats)
-            .and_then(|fields| resolve(model.clone(), fields));
-        resolved.map_err(|problem| {
+        let (text, mut json) = json_of(file, bytes)?;
+        let moves = json.as_object_mut().map(|it| migrate::scenario(it, &Today::of(model)));
+        let resolved = Fields::of(json).and_then(|fields| resolve(model.clone(), fields));
+        resolved.map_err(|(path, reason)| {
+            let stored = moves.iter().flatten().find_map(|(new, old)| path.moved(new, old));
+            let problem = (stored.unwrap_or(path), reason);
             let namesake = text.parse().ok().and_then(|json| of_a_namesake(model, &json));
             let (path, reason) = namesake.map_or(problem, |why| (Path::field("model"), why));
             ScenarioError::new(file, Location::in_json(&text, &path), reason)
@@ -67,71 +69,44 @@ fn json_of(file: &path::Path, bytes: &[u8]) -> Result<(String, Value), ScenarioE
     parse_json(file, &text).map(|Unambiguous(json)| (text, json))
 }
 
-/// The fields of a file, by their current names.
-struct Fields {
-    fields: Map<String, Value>,
-    former: Option<FormerFormat>,
-}
+/// The fields of a file that are not yet read.
+struct Fields(Map<String, Value>);
 
 impl Fields {
     /// Checks that the format and every field are known.
-    fn of(json: Value, formats: &'static [FormerFormat]) -> Result<Self, Problem> {
-        let Value::Object(mut fields) = json else {
+    fn of(json: Value) -> Result<Self, Problem> {
+        let Value::Object(fields) = json else {
             return Err((Path::default(), "a scenario must be an object".into()));
         };
         // The format comes first: another version can have other fields.
-        let format = fields.remove("format");
         let missing = || {
             format!(
                 "missing field \"format\", expected {FORMAT:?}: see docs/reference/scenario-files.md"
             )
         };
-        let format = format.ok_or_else(|| (Path::default(), missing()))?;
-        let former = formats.iter().find(|former| format == former.name).copied();
-        if format != FORMAT && former.is_none() {
-            let known = formats.iter().map(|former| format!(" and {:?}", former.name));
-            let known: String = known.collect();
+        let format = fields.get("format").ok_or_else(|| (Path::default(), missing()))?;
+        if format != FORMAT {
             let reason = format!(
-                "unknown format {format}; this version of highwater reads {FORMAT:?}{known}"
+                "unknown format {format}; this version of highwater reads {FORMAT:?} and earlier ones"
             );
             return Err((Path::field("format"), reason));
         }
-        let mut this = Self { fields: Map::new(), former };
-        for (name, value) in fields {
-            let known = FIELDS.iter().find(|field| this.name_of(**field) == name);
-            let at_the_top = former.into_iter().flat_map(|former| former.at_the_top);
-            let known = known.map(|(known, _)| *known);
-            let known = known.or_else(|| at_the_top.copied().find(|parameter| *parameter == name));
-            let Some(known) = known else {
-                let known = FIELDS.map(|field| this.name_of(field)).into_iter();
-                let known: Vec<_> = known.filter(|name| !name.is_empty()).collect();
-                let reason = format!("unknown field `{name}`; known are {}", known.join(", "));
-                return Err((Path::field(name), reason));
-            };
-            this.fields.insert(known.to_owned(), value);
+        if let Some(name) = fields.keys().find(|name| !FIELDS.contains(&name.as_str())) {
+            let reason = format!("unknown field `{name}`; known are {}", FIELDS.join(", "));
+            return Err((Path::field(name), reason));
         }
-        Ok(this)
-    }
-
-    /// The name of a field in this version of the format.
-    fn name_of(&self, (now, once): (&'static str, &'static str)) -> &'static str {
-        if self.former.is_some() { once } else { now }
-    }
-
-    fn path(&self, name: &str) -> Path {
-        let field = FIELDS.iter().find(|(now, _)| *now == name);
-        Path::field(field.map_or(name, |&field| self.name_of(field)))
+        Ok(Self(fields))
     }
 
     fn take(&mut self, name: &str) -> Option<Value> {
-        self.fields.remove(name)
+        self.0.remove(name)
     }
 
     fn text(&mut self, name: &str) -> Result<Option<String>, Problem> {
         match self.take(name) {
             None | Some(Value::Null) => Ok(None),
             Some(Value::String(text)) => Ok(Some(text)),
-            Some(other) => Err((self.path(name), format!("{other} is not a string"))),
+            Some(other) => Err((Path::field(name), format!("{other} is not a string"))),
         }
     }
 
@@ -139,7 +114,7 @@ impl Fields {
         match self.take(name) {
             None => Ok(None),
             Some(Value::Array(list)) => Ok(Some(list)),
-            Some(_) => Err((self.path(name), "expected a list".into())),
+            Some(_) => Err((Path::field(name), "expected a list".into())),
         }
     }
 
@@ -147,15 +122,13 @@ impl Fields {
         match self.take(name) {
             None | Some(Value::Null) => Ok(None),
             Some(Value::Object(fields)) => Ok(Some(fields)),
-            Some(_) => Err((self.path(name), "expected an object".into())),
+            Some(_) => Err((Path::field(name), "expected an object".into())),
         }
     }
 }
 
 fn resolve<M: Checked>(mut model: M, mut fields: Fields) -> Result<ScenarioFile<M>, Problem> {
-    let named = fields.text("model")?;
-    let former = fields.former.and_then(|former| former.model).map(str::to_owned);
-    let name = named.or(former).ok_or((Path::default(), "missing field \"model\"".into()))?;
+    let name = fields.text("model")?.ok_or((Path::default(), "missing field \"model\"".into()))?;
     if name != model.name() {
         let reason =
             format!("the scenario is for the model {name:?}; expected one for {:?}", model.name());
@@ -165,15 +138,15 @@ fn resolve<M: Checked>(mut model: M, mut fields: Fields) -> Result<ScenarioFile<
     let start = match fields.take("start") {
         None => 0,
         Some(start) => {
-            number(&start, usize::MAX as u64).map_err(|why| (fields.path("start"), why))?
+            number(&start, usize::MAX as u64).map_err(|why| (Path::field("start"), why))?
         }
     };
     if model.start(start as usize).is_none() {
         let reason = format!("the model {} has no initial state number {start}", model.name());
-        return Err((fields.path("start"), reason));
+        return Err((Path::field("start"), reason));
     }
     let operations = fields.list("operations")?;
-    let path = fields.path("operations");
+    let path = Path::field("operations");
     let operations =
         operations.ok_or_else(|| (Path::default(), format!("missing field \"{path}\"")))?;
     let read = |(index, json): (usize, &Value)| {
@@ -194,7 +167,7 @@ fn resolve<M: Checked>(mut model: M, mut fields: Fields) -> Result<ScenarioFile<
             0 => Err("operations are numbered from 1".to_owned()),
             number => Ok(number as usize),
         });
-        number.map_err(|why| (fields.path("cycle_from"), why))
+        number.map_err(|why| (Path::field("cycle_from"), why))
     });
     let cycle_from = cycle_from.transpose()?;
     Ok(ScenarioFile {
@@ -220,61 +193,16 @@ fn reason_of<M: Checked>(model: &M, operation: &Value, bad: &BadOperation) -> St
     operation.get(&bad.field).and_then(|value| wrong_type(value, &accepted)).unwrap_or_else(reason)
 }
 
-/// Whether a file has all parameters that a saved one has. Otherwise it is handwritten.
-fn is_complete<M>(all: &[Parameter<M>], given: &Map<String, Value>) -> bool {
-    all.iter().all(|it| !it.is_always_saved() || given.contains_key(it.name()))
-}
-
-/// Gives a saved finding the recovery of the release that wrote it, because it may depend on each step of that.
-fn add_earlier_recovery<M>(all: &[Parameter<M>], given: &mut Map<String, Value>) {
-    for parameter in all {
-        if let Some(value) = &parameter.in_earlier_recoveries {
-            given.entry(parameter.name()).or_insert_with(|| value.clone());
-        }
-    }
-}
-
-/// Completes the parameters of a file that has exactly those which an earlier release wrote.
-fn add_former_values<M>(all: &[Parameter<M>], given: &mut Map<String, Value>, is_finding: bool) {
-    // Release ef8a4939 also omitted a former value when it shrank such a run with a stress.
-    let is_key = |it: &&Parameter<M>| {
-        given.contains_key(it.name())
-            && !(is_finding && it.needs_second_phase)
-            && it.in_earlier_recoveries.is_none()
-    };
-    let keys: Vec<_> = all.iter().filter(is_key).map(Parameter::name).collect();
-    let is_complete = is_complete(all, given);
-    for parameter in all {
-        let is_old = parameter.are_former_keys(&keys).unwrap_or(is_complete);
-        if let Some(value) = parameter.former().filter(|_| is_old) {
-            given.entry(parameter.name()).or_insert(value);
-        }
-    }
-}
-
 /// Sets the parameters in the file, in the model's order, and disables the rules in `without`.
 fn configure<M: Checked>(model: &mut M, fields: &mut Fields) -> Result<(), Problem> {
     let mut given = fields.object("parameters")?.unwrap_or_default();
-    let inside = fields.path("parameters");
+    let inside = Path::field("parameters");
     let mut known = Vec::new();
     let parameters = model.own_parameters();
-    let is_finding = fields.fields.get("expect").is_some_and(|it| it["verdict"] == VIOLATED);
-    add_former_values(&parameters, &mut given, is_finding);
-    let is_of_recovery =
-        fields.fields.get("expect").is_some_and(|it| it["phase"] == Phase::Recovery.name());
-    if is_of_recovery && (fields.fields.contains_key("found") || is_complete(&parameters, &given)) {
-        add_earlier_recovery(&parameters, &mut given);
-    }
     for parameter in parameters.iter().filter(|one| one.scope() != Scope::Offers) {
         known.push(parameter.name());
-        // In older formats, some parameters are top-level fields.
-        let at_the_top = fields.former.is_some_and(|it| it.at_the_top.contains(&parameter.name()));
-        let at_the_top = at_the_top.then(|| fields.take(parameter.name())).flatten();
-        let (value, path) = match at_the_top {
-            Some(value) => (Some(value), Path::field(parameter.name())),
-            None => (given.remove(parameter.name()), inside.clone().then(parameter.name())),
-        };
-        if let Some(value) = value {
+        if let Some(value) = given.remove(parameter.name()) {
+            let path = inside.clone().then(parameter.name());
             parameter.set(model, &value).map_err(|reason| {
                 let accepted = |value: Value| {
                     let mut model = model.clone();
@@ -299,7 +227,7 @@ fn configure<M: Checked>(model: &mut M, fields: &mut Fields) -> Result<(), Probl
     }
     let off = fields.list("without")?.unwrap_or_default();
     for (index, rule) in off.iter().enumerate() {
-        let path = || fields.path("without").at(index);
+        let path = || Path::field("without").at(index);
         let name =
             rule.as_str().ok_or_else(|| (path(), "expected a rule name as a string".to_owned()))?;
         *model = without(model, name).map_err(|error| (path(), error.reason))?;

@@ -78,7 +78,7 @@ impl Hosted {
         if io.context.setup.counts_restarts { io.nonce() } else { 0 }
     }
 
-    /// Programs derive random numbers from that count. A run that was saved without it needs the numbers that it had.
+    /// Programs derive random numbers from that count. Messages may contain them, so even a regression test keeps its value.
     pub(crate) fn restarts_parameter<N: Node>() -> Parameter<Nodes<N>> {
         let parameter = Parameter::new(
             "counts_restarts",
@@ -89,7 +89,7 @@ impl Hosted {
                 Ok(())
             },
         );
-        parameter.of(Scope::Files).formerly(false).shaping_steps().quiet()
+        parameter.of(Scope::Files).quiet()
     }
 
     /// Whether this run ends with steady writes, or with a case of [`Nodes::responsive`].

@@ -32,7 +32,7 @@ impl EpochAccess {
         }
     }
 
-    /// A run that was saved before its model declared these epochs keeps its result, because they are off in it.
+    /// Lets a scenario turn these checks off, so that none of them comes before the violation that it expects.
     pub fn parameter<N: Node>() -> Parameter<Nodes<N>> {
         let parameter = Parameter::new(
             "further_epochs",
@@ -44,7 +44,7 @@ impl EpochAccess {
                 Ok(())
             },
         );
-        parameter.of(Scope::Files).formerly(false).quiet()
+        parameter.of(Scope::Files).renewed().quiet()
     }
 }
 

@@ -6,8 +6,7 @@ use crate::kip::state::{KipSettings, KipState};
 use crate::kip::step::Step;
 use crate::kip::{checks, panel, parameters, simplify};
 use highwater_engine::model::{
-    BadOperation, Checked, FormerFormat, Identity, Model, Operation, Outcome, Parameter, Rule,
-    Words,
+    BadOperation, Checked, Identity, Model, Operation, Outcome, Parameter, Rule, Words,
 };
 use highwater_engine::panel::{Legend, Panel, Story};
 use highwater_invariants::{
@@ -167,10 +166,6 @@ impl Model for KipModel {
         Ok(step)
     }
 
-    fn former_formats() -> &'static [FormerFormat] {
-        FORMER_FORMATS
-    }
-
     fn in_rust(&self) -> String {
         format!(
             "highwater::kip::KipModel::of(highwater::kip::Preset::{:?})",
@@ -193,10 +188,6 @@ impl Model for KipModel {
         self.apply(state, step)
     }
 }
-
-/// The former format of `kip` scenarios.
-pub(super) const FORMER_FORMATS: &[FormerFormat] =
-    &[FormerFormat { name: "kip-scenario/1", model: None, at_the_top: &[] }];
 
 impl Identity for KipState {
     #[inline]

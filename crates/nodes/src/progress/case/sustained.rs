@@ -53,8 +53,8 @@ enum Ending {
 
 /// Keeps up the load until a window of service has been good.
 fn serve(test: &mut LivenessTest<'_, '_>, load: &mut Load) -> Result<Ending, End> {
-    // Such a finding may stall only when a long timer fires, so its load gets more time.
-    let is_earlier_finding = test.driver.simulator.revision == Revision::First;
+    // A stall may come only when a long timer fires, so this revision gives the load more time.
+    let awaits_long_timers = test.driver.simulator.revision == Revision::First;
     let watched_steps = test.effort().watched_steps;
     let first_step = test.driver.busy_steps();
     let mut has_looked_ahead = false;
@@ -64,18 +64,18 @@ fn serve(test: &mut LivenessTest<'_, '_>, load: &mut Load) -> Result<Ending, End
         if let Some(reason) = load.limit() {
             return Ok(Ending::GivenUp(reason));
         }
-        if is_earlier_finding && !attempt.window.is_final && was_too_long_to_be_dense(test) {
+        if awaits_long_timers && !attempt.window.is_final && was_too_long_to_be_dense(test) {
             return serve_when_settled(test, load);
         }
         load.tick(test, &mut attempt)?;
         let is_watched =
-            is_earlier_finding && test.driver.busy_steps() < attempt.first_step + watched_steps;
+            awaits_long_timers && test.driver.busy_steps() < attempt.first_step + watched_steps;
         if attempt.is_thin(test) && !is_watched {
             attempt.window.cut_short(test.healthy.now);
         }
         let is_final = attempt.window.is_final;
         match attempt.judge(test) {
-            Ok(true) if attempt.thinning.has_relieved() && !is_earlier_finding => {
+            Ok(true) if attempt.thinning.has_relieved() && !awaits_long_timers => {
                 return Ok(Ending::GivenUp(Reason::SuspectedStall));
             }
             Ok(true) => return Ok(Ending::Served),
@@ -119,7 +119,7 @@ fn serve(test: &mut LivenessTest<'_, '_>, load: &mut Load) -> Result<Ending, End
     }
 }
 
-/// Whether the release of an earlier finding has let the nodes settle without a load.
+/// Whether [`Revision::First`] lets the nodes settle without a load.
 fn was_too_long_to_be_dense(test: &LivenessTest<'_, '_>) -> bool {
     let Bounds { settle, answer, .. } = Bounds::new(None, test.healthy.bounds.timeout, 0);
     !can_be_dense(test) || settle + answer > test.effort().postponing_rounds

@@ -32,6 +32,6 @@ impl Revision {
             },
         );
         let parameter = parameter.of(Scope::Files).quiet();
-        parameter.usually(Self::default() as u8).in_earlier_recoveries(Self::First as u8)
+        parameter.usually(Self::default() as u8).shaping_recovery()
     }
 }

@@ -6,13 +6,11 @@ use crate::kip::async_isr::state::{
 use crate::kip::async_isr::steps::AsyncIsrStep;
 use crate::kip::async_isr::{panel, parameters, simplify};
 use crate::kip::checks;
-use crate::kip::model::FORMER_FORMATS;
 use crate::kip::names::{ReplicaNames, require_known};
 use crate::kip::panel::LEGEND;
 use crate::kip::state::nodes_of;
 use highwater_engine::model::{
-    BadOperation, Checked, FormerFormat, Identity, Model, Operation, Outcome, Parameter, Rule,
-    Words,
+    BadOperation, Checked, Identity, Model, Operation, Outcome, Parameter, Rule, Words,
 };
 use highwater_engine::panel::{Legend, Panel, Story};
 use highwater_invariants::{
@@ -151,10 +149,6 @@ impl Model for AsyncIsrModel {
             }
             _ => Ok(step),
         }
-    }
-
-    fn former_formats() -> &'static [FormerFormat] {
-        FORMER_FORMATS
     }
 
     fn in_rust(&self) -> String {

@@ -1,7 +1,6 @@
-//! How a leader judges its followers up to revision 2. Checkpoints depend on the order of the fields.
+//! Without `judge-by-targets`, a follower belongs in the ISR if it has caught up once since the last lag timeout.
 
-use super::Added;
-use crate::followers::{LeaderView, Mark};
+use super::{LeaderView, Mark};
 use crate::log::Offset;
 use crate::messages::{BrokerEpoch, Fetch, Joiner, Partition, Proposal, Round};
 use highwater_engine::collections::{Map, Set};
@@ -13,7 +12,7 @@ pub struct CatchUps {
     /// Since the last lag timeout, these have caught up, have gained records outside the ISR, or were ready to join it.
     caught_up: Set<Id>,
     /// The followers outside the ISR for which the HW waits, so that they can reach it.
-    catching_up: Added<Set<Id>>,
+    catching_up: Set<Id>,
 }
 
 /// What a follower has confirmed by its last fetch.
@@ -98,12 +97,12 @@ impl CatchUps {
 
     /// Stops waiting for those that have gained nothing since the last lag timeout.
     pub fn expire(&mut self) {
-        *self.catching_up = *self.catching_up & self.caught_up;
+        self.catching_up = self.catching_up & self.caught_up;
     }
 
     pub fn limit(&self, members: Set<Id>, leader: &LeaderView<'_>) -> Mark {
         let mut limit = leader.mark;
-        for id in members | *self.catching_up {
+        for id in members | self.catching_up {
             let progress = self.progress.get(&id).copied().unwrap_or_default();
             limit.end = limit.end.min(progress.end);
             limit.round = limit.round.min(progress.round);

@@ -4,16 +4,15 @@
 //!
 //! There is one lag timer for all followers, so a target lasts until the second timeout.
 
-use crate::broker::Replica;
+use super::{LeaderView, Mark};
 use crate::config::Settings;
-use crate::log::Offset;
-use crate::messages::{BrokerEpoch, Fetch, Joiner, Proposal, Round};
+use crate::messages::{BrokerEpoch, Fetch, Joiner, Proposal};
 use highwater_engine::collections::{Map, Set};
 use highwater_nodes::Id;
 
 /// What a leader knows of its followers.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub struct Followers {
+pub struct Targets {
     progress: Map<Id, Progress, 8>,
     keeping_pace: Set<Id>,
     /// Those that have got a target since the last lag timeout.
@@ -28,32 +27,7 @@ struct Progress {
     target: Option<Mark>,
 }
 
-/// How far a broker is, with records and with reads.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
-pub struct Mark {
-    pub end: Offset,
-    pub round: Round,
-}
-
-/// The leader by which the followers are measured.
-pub struct LeaderView<'l> {
-    pub id: Id,
-    pub replica: &'l Replica,
-    pub rules: &'l Settings,
-    pub mark: Mark,
-    /// Its log's end at the election.
-    pub inherited: Offset,
-}
-
-impl LeaderView<'_> {
-    /// The records that a joiner needs: all that may be committed.
-    pub fn needed(&self) -> Offset {
-        let inherited = if self.rules.join_with_inherited { self.inherited } else { 0 };
-        self.replica.high_watermark.max(inherited)
-    }
-}
-
-impl Followers {
+impl Targets {
     /// The ISR has until the first lag timeout to fetch.
     pub const fn new(in_sync: Set<Id>) -> Self {
         Self { progress: Map::new(), keeping_pace: in_sync, renewed: Set::new() }
