@@ -2,8 +2,9 @@
 //! decoded, and run with all invariants and both phases, without a fuzzer's instrumentation.
 
 use criterion::{Criterion, Throughput, criterion_group, criterion_main};
-use highwater::isr::{Generator, Rules, Variant, fuzz, fuzz_input};
-use highwater::search::Source;
+use highwater::isr::{Rules, Variant};
+use highwater_engine::search::Source;
+use highwater_isr::{Generator, fuzz, fuzz_input};
 
 const INPUTS: u64 = 1_000;
 

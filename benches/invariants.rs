@@ -1,9 +1,12 @@
 //! Measures the cost of each invariant of `isr`: `cargo bench -p highwater-benches --bench invariants`.
 
-use highwater::invariants::{GENERAL, InvariantId, PropertyId, Selection};
-use highwater::isr::{Generator, IsrModel, Rules, Variant};
-use highwater::run::{Run, Scenario};
-use highwater::search::Source;
+use highwater::invariants::{InvariantId, PropertyId, Selection};
+use highwater::isr::{IsrModel, Rules, Variant};
+use highwater::run::Scenario;
+use highwater_engine::run::Run;
+use highwater_engine::search::Source;
+use highwater_invariants::GENERAL;
+use highwater_isr::Generator;
 use std::time::Instant;
 
 const SEQUENCES: u64 = 20_000;

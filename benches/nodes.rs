@@ -10,11 +10,11 @@ mod abd;
 #[path = "actors/abd.rs"]
 mod actors;
 
-use highwater::explore::{Bounds, Exploration};
 use highwater::model::Checked;
 use highwater::nodes::Nodes;
-use highwater::search::{Campaign, SequenceOptions, Stop};
 use highwater_engine::any_network::{End, Task};
+use highwater_engine::explore::{Bounds, Exploration};
+use highwater_engine::search::{Campaign, SequenceOptions, Stop};
 use stateright::actor::{LossyNetwork, Network};
 use stateright::{Checker, Model};
 use std::time::Instant;

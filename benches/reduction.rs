@@ -3,7 +3,7 @@
 #[path = "versus/two_phase_commit.rs"]
 mod two_phase_commit;
 
-use highwater::explore::{Exploration, Reduction};
+use highwater_engine::explore::{Exploration, Reduction};
 use std::time::Instant;
 use two_phase_commit::TwoPhaseCommit;
 

@@ -3,7 +3,7 @@
 
 use highwater::model::Checked;
 use highwater::prelude::*;
-use highwater::search::{Campaign, Stop, Walk};
+use highwater_engine::search::{Campaign, Stop, Walk};
 use std::env::current_exe;
 use std::process::Command;
 

@@ -7,9 +7,10 @@
 //!
 //! It reads processor time from `/proc`, so it requires Linux.
 
-use highwater::explore::{Exploration, Limits, Trouble};
-use highwater::kip::{KipModel, KipSettings, Preset};
-use highwater::team::{Lost, Team, Workers, run_on};
+use highwater::kip::{KipModel, Preset};
+use highwater_engine::explore::{Exploration, Limits, Trouble};
+use highwater_engine::team::{Lost, Team, Workers, run_on};
+use highwater_kafka::kip::KipSettings;
 use std::process::Command;
 
 /// The machines of the extrapolation: cores, bytes of memory for states, and bytes a second on the network.
@@ -85,7 +86,8 @@ fn explore([workers, threads, depth_max, bits]: Setting) {
         let exploration =
             Exploration { selection, fingerprint_bits, limits, ..Exploration::of(&model) };
         let (mut counting, mut memory) = (Counting { team, measured: Measured::default() }, 0);
-        let on_progress = |done: highwater::explore::Progress| memory = memory.max(done.bytes);
+        let on_progress =
+            |done: highwater_engine::explore::Progress| memory = memory.max(done.bytes);
         let explored = exploration.run_together(&mut counting, None, || true, on_progress)?;
         assert!(explored.counterexamples.is_empty() && explored.unsound.is_none());
         let (states, serial) = (explored.distinct() as f64, processor_time().1);

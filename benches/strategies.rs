@@ -3,12 +3,14 @@
 //! `cargo bench -p highwater-benches --bench strategies` prints the median and the maximum of 20 seeds for each guard.
 //! The results are the same on every machine.
 
-use highwater::invariants::{GENERAL, Selection};
-use highwater::isr::{Generator, IsrModel, Operation, Rules, Variant};
+use highwater::invariants::Selection;
+use highwater::isr::{IsrModel, Operation, Rules, Variant};
 use highwater::kip::{KipModel, Preset};
 use highwater::model::{Checked, Kind, Model};
-use highwater::run::Run;
-use highwater::search::{Choice, Source, Walk};
+use highwater_engine::run::Run;
+use highwater_engine::search::{Choice, Source, Walk};
+use highwater_invariants::GENERAL;
+use highwater_isr::Generator;
 use rayon::prelude::*;
 
 const SEEDS: u64 = 20;

@@ -2,8 +2,10 @@
 
 mod out_of_memory;
 
-use highwater::lab::System;
-use highwater::{async_primary, family, isr_distributed, isr_fetch, kip, raft, validate, wal};
+use highwater_cli::lab::System;
+use highwater_cli::validate::Validate;
+use highwater_experiments::family::Experiments;
+use highwater_experiments::ladder::Ladder;
 use std::process::ExitCode;
 
 fn main() -> ExitCode {
@@ -16,19 +18,19 @@ fn main() -> ExitCode {
             "A property-based model checker and fuzzer for Kafka-style ISR replication",
         )
         .register(highwater_isr::registration())
-        .register(isr_fetch::registration())
-        .register(isr_distributed::registration())
+        .register(highwater_isr_fetch::registration())
+        .register(highwater_isr_distributed::registration())
         .register_all(highwater_kafka::registrations())
         .register_all([
-            async_primary::registration().into_any(),
-            wal::registration().into_any(),
-            raft::registration().into_any(),
+            highwater_async_primary::registration().into_any(),
+            highwater_wal::registration().into_any(),
+            highwater_raft::registration().into_any(),
         ])
         .counterexamples(include!(concat!(env!("OUT_DIR"), "/counterexamples.rs")))
         .system(KAFKA)
-        .command::<kip::Ladder>()
-        .command::<family::Experiments>()
-        .command::<validate::Validate>()
+        .command::<Ladder>()
+        .command::<Experiments>()
+        .command::<Validate>()
         .command::<highwater_risk::Risk>()
         .examples("highwater", EXAMPLES)
         .examples("search", SEARCH)

@@ -6,10 +6,11 @@
 use crate::property_test::{require_clean, require_violation};
 use highwater::invariants::{InvariantId, Selection};
 use highwater::isr_distributed::{Broker, model};
-use highwater::model::{Checked, Model, without};
+use highwater::model::{Checked, Model};
 use highwater::nodes::Nodes;
 use highwater::run::{Scenario, run};
-use highwater::search::SequenceOptions;
+use highwater_engine::model::without;
+use highwater_engine::search::SequenceOptions;
 use proptest::prelude::*;
 use proptest::sample::select;
 

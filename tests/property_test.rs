@@ -2,10 +2,11 @@
 
 use highwater::invariants::{InvariantId, Selection};
 use highwater::model::Checked;
-use highwater::picture::{Picture, TEXT_WIDTH};
+use highwater::picture::Picture;
 use highwater::run::{Scenario, run};
-use highwater::scenario::Finding;
-use highwater::search::shrink::{Shrinker, Target};
+use highwater_engine::scenario::Finding;
+use highwater_engine::search::shrink::{Shrinker, Target};
+use highwater_render::TEXT_WIDTH;
 use proptest::prelude::*;
 use proptest::test_runner::{Config, RngSeed, TestError, TestRunner};
 use std::cell::RefCell;

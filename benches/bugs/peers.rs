@@ -20,7 +20,7 @@ mod viewstamped;
 use crate::table::Bug;
 use crate::{Finding, Search, processor_seconds};
 use highwater::model::Checked;
-use highwater::search::{Campaign, Choice, Stop, Walk};
+use highwater_engine::search::{Campaign, Choice, Stop, Walk};
 use nix::sys::resource::UsageWho;
 use stateright::{Checker, Chooser, HasDiscoveries, Model, UniformChooser};
 use std::hash::Hash;

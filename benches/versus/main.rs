@@ -16,10 +16,11 @@ mod stateright;
 mod two_phase_commit;
 
 use foreign::{Program, Ran};
-use highwater::explore::Exploration;
 use highwater::invariants::Selection;
-use highwater::kip::{KipModel, KipSettings, Preset};
+use highwater::kip::{KipModel, Preset};
 use highwater::model::Checked;
+use highwater_engine::explore::Exploration;
+use highwater_kafka::kip::KipSettings;
 use std::collections::BTreeMap;
 use std::time::Instant;
 use two_phase_commit::TwoPhaseCommit;

@@ -2,8 +2,8 @@
 
 use crate::support::command::Folder;
 use assert_cmd::assert::Assert;
-use highwater::trace::Trace;
-use highwater::validate::trace::TraceReport;
+use highwater_cli::validate::trace::TraceReport;
+use highwater_trace::Trace;
 use predicates::prelude::*;
 use predicates::str::contains;
 

@@ -3,8 +3,8 @@
 use super::trace_verdicts::{lines, require_with, trace};
 use crate::support::command::{Folder, Printed};
 use crate::support::files::project;
-use highwater::trace::Trace;
-use highwater::validate::trace::TraceReport;
+use highwater_cli::validate::trace::TraceReport;
+use highwater_trace::Trace;
 use predicates::str::contains;
 use serde_json::{Value, json};
 

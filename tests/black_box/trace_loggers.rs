@@ -2,7 +2,7 @@
 
 use super::trace_verdicts::{lines, require_with, trace};
 use crate::support::command::{Folder, Printed};
-use highwater::trace::Trace;
+use highwater_trace::Trace;
 use predicates::str::contains;
 use serde_json::{Value, json};
 

@@ -1,10 +1,12 @@
 //! A given parameter is fixed, and every option is obeyed or refused.
 
 use crate::support::command::{Folder, Printed, run};
-use highwater::any::AnyModel;
-use highwater::isr::{self, IsrModel};
-use highwater::model::{Fixed, Model};
-use highwater::search::SequenceOptions;
+use highwater::isr::IsrModel;
+use highwater::model::Model;
+use highwater_engine::model::Fixed;
+use highwater_engine::search::SequenceOptions;
+use highwater_isr as isr;
+use highwater_registry::any::AnyModel;
 use predicates::str::contains;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;

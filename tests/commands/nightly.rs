@@ -8,11 +8,11 @@ use crate::support::files::project;
 use assert_cmd::Command;
 use assert_cmd::assert::Assert;
 use highwater::isr::IsrModel;
-use highwater::isr::fuzz_input::encode;
 use highwater::model::Model;
-use highwater::report::{NightlyResult, NightlyVerdict};
 use highwater::scenario::{Expectation, ScenarioFile};
 use highwater_base::test_size::sized;
+use highwater_cli::report::{NightlyResult, NightlyVerdict};
+use highwater_isr::fuzz_input::encode;
 use predicates::prelude::PredicateBooleanExt;
 use predicates::str::contains;
 use std::os::unix::fs::PermissionsExt;
@@ -446,12 +446,12 @@ fn shards_search_disjoint_sequences_and_merge() {
         place.complete_nightly(&out, "5", &arguments).code(1);
     }
     let result = |shard: u32| place.result_in(&format!("out-{shard}"));
-    let found = |finding: &highwater::report::NightlyFinding| {
+    let found = |finding: &highwater_cli::report::NightlyFinding| {
         finding.scenario.as_ref().unwrap()["found"]["sequence"].as_u64()
     };
     let last = result(1).findings.iter().filter_map(found).max().unwrap();
     let first = result(2).findings.iter().filter_map(found).min().unwrap();
-    let boundary = highwater::search::lineage_of(u64::MAX / 2);
+    let boundary = highwater_engine::search::lineage_of(u64::MAX / 2);
     assert!(last < boundary && boundary <= first, "{last}, {first}");
     let files = ["out-1/summary.json", "out-2/summary.json"];
     place

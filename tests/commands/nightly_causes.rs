@@ -5,8 +5,8 @@
 use crate::programs::raw;
 use crate::support::command::{Folder, NO_VIOLATION, Printed, night_of};
 use crate::support::github;
-use highwater::report::{NightlyFinding, NightlyResult};
 use highwater_base::test_size::sized;
+use highwater_cli::report::{NightlyFinding, NightlyResult};
 
 /// Opens the issues of these summaries. Returns all issues so far.
 fn issues_after(folder: &Folder, summaries: &str) -> Vec<String> {

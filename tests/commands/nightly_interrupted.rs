@@ -5,9 +5,9 @@
 use crate::programs::raw;
 use crate::support::command::{Folder, Printed, limited, until};
 use crate::support::{example, github};
-use highwater::report::{NightlyResult, NightlyVerdict};
 use highwater_base::dice::{Dice, seeds};
 use highwater_base::test_size::sized;
+use highwater_cli::report::{NightlyResult, NightlyVerdict};
 use std::fs::{self, File};
 use std::process::{Child, Command, Stdio};
 

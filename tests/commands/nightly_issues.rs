@@ -6,7 +6,7 @@ use crate::programs::raw;
 use crate::support::command::{Folder, NO_VIOLATION, Printed, night_of};
 use crate::support::files::{files, regression};
 use crate::support::github;
-use highwater::report::{NightlyFinding, NightlyResult};
+use highwater_cli::report::{NightlyFinding, NightlyResult};
 use serde_json::json;
 use std::fs;
 

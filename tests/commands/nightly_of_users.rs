@@ -4,7 +4,7 @@ use crate::support::command::{ANY_VERDICT, Folder, NO_VIOLATION, Printed, limite
 use crate::support::example;
 use crate::support::files::files;
 use assert_cmd::assert::Assert;
-use highwater::report::{Ending, NightlyResult};
+use highwater_cli::report::{Ending, NightlyResult};
 use std::fs;
 
 fn result(folder: &Folder) -> NightlyResult {

@@ -1,8 +1,8 @@
 //! The bounds of an exploration limit the offered operations, and nothing else.
 
-use highwater::explore::{BadBounds, Bounds};
 use highwater::isr::{IsrModel, Operation};
 use highwater::model::{Class, Model};
+use highwater_engine::explore::{BadBounds, Bounds};
 
 fn parse(text: &str) -> Result<Bounds, BadBounds> {
     Bounds::parse::<IsrModel>(text)

@@ -1,11 +1,13 @@
 //! Exploration: visited states, findings, and their independence of threads and time.
 
-use highwater::explore::{Bounds, Checkpoint, Exploration, Explored, Extent, Limits};
-use highwater::invariants::{AckLevel, GENERAL, InvariantId, KeyId, NodeId, Selection, ValueId};
-use highwater::isr::{Guard, IsrModel, Offers, Operation, Rules, Settings, Variant};
+use highwater::invariants::{AckLevel, InvariantId, KeyId, NodeId, Selection, ValueId};
+use highwater::isr::{Guard, IsrModel, Operation, Rules, Settings, Variant};
 use highwater::model::Model;
-use highwater::run::Run;
 use highwater_base::test_size::{is_full, sized};
+use highwater_engine::explore::{Bounds, Checkpoint, Exploration, Explored, Extent, Limits};
+use highwater_engine::run::Run;
+use highwater_invariants::GENERAL;
+use highwater_isr::Offers;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 

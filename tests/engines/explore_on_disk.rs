@@ -4,12 +4,14 @@
 use crate::support::command::{executable, limited};
 use crate::support::explore_output::{self, printed};
 use crate::support::files::copy_of;
-use highwater::explore::{Bounds, Checkpoint, Exploration, Explored, Extent, Limits};
-use highwater::isr::{IsrModel, Offers, Rules, Settings, Variant};
-use highwater::kip::{KipModel, KipSettings, Preset};
+use highwater::isr::{IsrModel, Rules, Settings, Variant};
+use highwater::kip::{KipModel, Preset};
 use highwater::model::{Checked, Model, Outcome};
 use highwater::property::{Properties, Property, always};
 use highwater_base::test_size::sized;
+use highwater_engine::explore::{Bounds, Checkpoint, Exploration, Explored, Extent, Limits};
+use highwater_isr::Offers;
+use highwater_kafka::kip::KipSettings;
 use predicates::prelude::PredicateBooleanExt;
 use predicates::str::contains;
 use serde_json::Value;
@@ -20,7 +22,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 /// The result of an exploration without its memory use.
 fn said<M: Checked>(explored: &Explored<M>) -> String {
-    let of_each = |one: &highwater::explore::Counterexample<M>| {
+    let of_each = |one: &highwater_engine::explore::Counterexample<M>| {
         format!("{:?} {:?}", one.scenario.operations, one.failure)
     };
     let counterexamples: Vec<_> = explored.counterexamples.iter().map(of_each).collect();
@@ -104,7 +106,7 @@ fn no_more_memory_is_used_than_is_allowed() {
     let whole = Exploration::of(&model);
     let memory_max = whole.run(|| true, |_| ()).bytes / 2;
     let folder = tempfile::tempdir().unwrap();
-    let on_progress = |done: highwater::explore::Progress| {
+    let on_progress = |done: highwater_engine::explore::Progress| {
         assert!(done.bytes <= memory_max, "{} of {memory_max}", done.bytes);
     };
     let checkpoint = Checkpoint::write(folder.path());

@@ -1,14 +1,16 @@
 //! Explorations of a few hundred states, checked in detail.
 
 use crate::support::files::project;
-use highwater::explore::{
+use highwater::invariants::{InvariantId, PropertyId, Selection};
+use highwater::isr::{Guard, IsrModel, Operation, Rules, Settings, Variant};
+use highwater::model::Model;
+use highwater::run::{Scenario, run};
+use highwater::scenario::ScenarioFile;
+use highwater_engine::explore::{
     Bounds, Certificate, Checkpoint, Exploration, Explored, Extent, Limits, certify,
 };
-use highwater::invariants::{InvariantId, PropertyId, Selection};
-use highwater::isr::{Guard, IsrModel, Offers, Operation, Rules, Settings, Variant};
-use highwater::model::Model;
-use highwater::run::{Run, Scenario, run};
-use highwater::scenario::ScenarioFile;
+use highwater_engine::run::Run;
+use highwater_isr::Offers;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A small partition that follows these rules.
@@ -26,7 +28,7 @@ fn exploration(model: &'static IsrModel, bounds: &str) -> Exploration<'static, I
 
 /// All that an exploration says.
 fn said(explored: &Explored<IsrModel>) -> String {
-    let of_each = |one: &highwater::explore::Counterexample<IsrModel>| {
+    let of_each = |one: &highwater_engine::explore::Counterexample<IsrModel>| {
         format!("{:?} {:?}", one.scenario.operations, one.failure)
     };
     let counterexamples: Vec<_> = explored.counterexamples.iter().map(of_each).collect();

@@ -4,9 +4,9 @@
 use crate::support::command::limited;
 use crate::support::example;
 use crate::support::random_graph::Random;
-use highwater::explore::Bounds;
-use highwater::live::{Judged, StateGraph, Strength, judge};
 use highwater::prelude::*;
+use highwater_engine::explore::Bounds;
+use highwater_engine::live::{Judged, StateGraph, Strength, judge};
 use predicates::prelude::*;
 use predicates::str::contains;
 

@@ -3,9 +3,9 @@
 use crate::support::command::{command, limited};
 use crate::support::example;
 use crate::support::random_graph::Random;
-use highwater::live::{Hunt, Lasso, hunt};
 use highwater::scenario::ScenarioFile;
-use highwater::search::Walk;
+use highwater_engine::live::{Hunt, Lasso, hunt};
+use highwater_engine::search::Walk;
 use predicates::prelude::*;
 use predicates::str::contains;
 use std::path::Path;

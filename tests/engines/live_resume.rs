@@ -3,11 +3,13 @@
 use crate::support::command::{LIMIT, Printed, executable, until};
 use crate::support::files::copy_of;
 use assert_cmd::Command;
-use highwater::explore::{Bounds, Checkpoint};
 use highwater::isr::{IsrModel, Rules, Settings, Variant};
-use highwater::live::{Ended, LiveReport, Liveness, report, report_with};
-use highwater::model::{Checked, Model, without};
+use highwater::live::Liveness;
+use highwater::model::{Checked, Model};
 use highwater_base::test_size::sized;
+use highwater_engine::explore::{Bounds, Checkpoint};
+use highwater_engine::live::{Ended, LiveReport, report, report_with};
+use highwater_engine::model::without;
 use predicates::str::contains;
 use std::cell::{Cell, RefCell};
 use std::path::Path;
@@ -125,7 +127,7 @@ fn damaged_and_foreign_checkpoints_are_refused() {
     assert!(unfair.unwrap_err().to_string().contains(r#"fair is ["tick","restart"] there"#));
     // `live` refuses to resume a checkpoint of `explore`.
     let elsewhere = tempfile::tempdir().unwrap();
-    let exploration = highwater::explore::Exploration::of(&model);
+    let exploration = highwater_engine::explore::Exploration::of(&model);
     let checkpoint = Checkpoint::write(elsewhere.path());
     exploration.run_with(Some(&checkpoint), || false, |_| ()).unwrap();
     let reason = refused(Checkpoint::resume(elsewhere.path()), &model, &all);

@@ -8,7 +8,7 @@ use highwater::model::Checked;
 use highwater::prelude::*;
 use highwater::run::{Scenario, run};
 use highwater::scenario::ScenarioFile;
-use highwater::walk::{Goal, going_on, look_ahead, offers, statements_after};
+use highwater_engine::walk::{Goal, going_on, look_ahead, offers, statements_after};
 
 operations! {
     enum Step {

@@ -1,11 +1,12 @@
 //! A program adds properties to `isr`, and keeps its invariants, generators and options.
 
-use highwater::explore::{Bounds, Exploration, Explored};
 use highwater::invariants::{Offset, View};
 use highwater::isr::{Hw, IsrModel, IsrProperties, Partition, Rules, Settings, Variant};
 use highwater::model::Checked;
 use highwater::prelude::*;
-use highwater::{any::AnyModel, run::caught};
+use highwater_engine::explore::{Bounds, Exploration, Explored};
+use highwater_engine::run::caught;
+use highwater_registry::any::AnyModel;
 use serde_json::{Value, json};
 
 #[derive(Clone, Debug)]
@@ -76,7 +77,7 @@ fn true_properties_are_clean_and_add_no_states() {
 /// The report shows what is forwarded: the generator, shrinking, pictures and the preventing rule.
 #[test]
 fn a_built_in_violation_is_reported_as_without_properties() {
-    let built_in = violation(&Lab::new().register(highwater::isr::registration()));
+    let built_in = violation(&Lab::new().register(highwater_isr::registration()));
     assert_eq!(violation(&lab(IsrModel::default())), built_in);
 }
 

@@ -3,12 +3,14 @@
 #![allow(unsafe_code, reason = "a global allocator is unsafe to implement")]
 
 use crate::support::isr::search;
-use highwater::explore::{Bounds, Exploration, Progress};
-use highwater::invariants::{GENERAL, KeyId, NodeId, ValueId};
-use highwater::isr::{AckLevel, Generator, IsrModel, Operation, ReadLevel, Rules, Variant};
+use highwater::invariants::{KeyId, NodeId, ValueId};
+use highwater::isr::{AckLevel, IsrModel, Operation, ReadLevel, Rules, Variant};
 use highwater::kip::{KipModel, Preset};
 use highwater::model::{Checked, Model};
-use highwater::run::{Run, RunBuffers};
+use highwater_engine::explore::{Bounds, Exploration, Progress};
+use highwater_engine::run::{Run, RunBuffers};
+use highwater_invariants::GENERAL;
+use highwater_isr::Generator;
 use std::alloc::{GlobalAlloc, Layout, System};
 use std::cell::Cell;
 use std::sync::atomic::{AtomicU64, Ordering};

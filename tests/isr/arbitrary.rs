@@ -1,11 +1,11 @@
 //! Operations and configurations from the crate `arbitrary`.
 
 use arbitrary::Unstructured;
-use highwater::isr::fuzz_input::{decode, encode};
 use highwater::isr::{IsrModel, Operation, Rules, Settings, Variant};
 use highwater::model::{Model, Operation as _};
 use highwater::run::Scenario;
-use highwater::search::Dice;
+use highwater_engine::search::Dice;
+use highwater_isr::fuzz_input::{decode, encode};
 use std::collections::BTreeSet;
 
 /// From 0 to 299 random bytes.

@@ -2,10 +2,11 @@
 
 use crate::support::files::{files, project};
 use highwater::isr_distributed::{Broker, model, registration};
-use highwater::model::{Checked, without};
+use highwater::model::Checked;
 use highwater::nodes::Nodes;
 use highwater::run::Scenario;
 use highwater::scenario::ScenarioFile;
+use highwater_engine::model::without;
 use serde_json::Value;
 use std::collections::BTreeSet;
 

@@ -1,10 +1,11 @@
 //! Two writes of the same value in one epoch are two entries, so replacing one by the other is detected.
 
 use crate::support::isr::scenario;
-use highwater::invariants::{Canonical, Entry, InvariantId, NodeId, Selection, View};
+use highwater::invariants::{Entry, InvariantId, NodeId, Selection, View};
 use highwater::model::Words;
 use highwater::picture::Picture;
-use highwater::run::Run;
+use highwater_engine::run::Run;
+use highwater_invariants::Canonical;
 
 /// The leader loses an entry that its followers have. It continues in the same epoch, and writes the same key and value
 /// at the same offset again.

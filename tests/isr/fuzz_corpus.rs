@@ -3,15 +3,17 @@
 
 use crate::support::files::{files, isr_regressions, project};
 use crate::support::isr::{parse, read, without_each_rule};
-use highwater::fuzz::{Coverage, Feature, Fuzzed, features_of, minimize, scenario_file};
-use highwater::invariants::{GENERAL, InvariantId};
-use highwater::isr::fuzz::{IsrBytes, differential, fuzz};
-use highwater::isr::fuzz_input::{FUZZ_INPUT_VERSION, decode, encode, mutate};
-use highwater::isr::{Branch, Hw, IsrModel, Operation, Rules, Settings, Variant};
+use highwater::invariants::InvariantId;
+use highwater::isr::{Hw, IsrModel, Operation, Rules, Settings, Variant};
 use highwater::model::{Kind, Operation as _};
 use highwater::run::{Scenario, run};
 use highwater::scenario::{Expectation, ScenarioFile};
-use highwater::search::Dice;
+use highwater_engine::search::Dice;
+use highwater_fuzzing::{Coverage, Feature, Fuzzed, features_of, minimize, scenario_file};
+use highwater_invariants::GENERAL;
+use highwater_isr::Branch;
+use highwater_isr::fuzz::{IsrBytes, differential, fuzz};
+use highwater_isr::fuzz_input::{FUZZ_INPUT_VERSION, decode, encode, mutate};
 use proptest::prelude::*;
 use std::collections::BTreeSet;
 use std::path::PathBuf;

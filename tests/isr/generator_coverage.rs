@@ -1,10 +1,12 @@
 //! The generator reaches everything that it should.
 
 use crate::support::isr::{generator, search};
-use highwater::invariants::{GENERAL, InvariantId};
-use highwater::isr::{Branch, Operation, Variant};
+use highwater::invariants::InvariantId;
+use highwater::isr::{Operation, Variant};
 use highwater::model::Kind;
-use highwater::search::Tally;
+use highwater_engine::search::Tally;
+use highwater_invariants::GENERAL;
+use highwater_isr::Branch;
 use std::collections::BTreeSet;
 
 fn run(variant: Variant, sequences: u64) -> Tally {

@@ -1,9 +1,10 @@
 //! Sequence *i* of seed *s* is the same on every machine and in every version, since findings are named by both.
 
-use highwater::isr::{Generator, Operation, Profile, registration};
+use highwater::isr::Operation;
 use highwater::model::{Kind, Operation as _};
 use highwater::scenario::ScenarioFile;
-use highwater::search::Source;
+use highwater_engine::search::Source;
+use highwater_isr::{Generator, Profile, registration};
 use std::collections::BTreeSet;
 use xxhash_rust::xxh3::xxh3_64;
 

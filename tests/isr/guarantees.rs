@@ -5,10 +5,10 @@ use crate::support::isr::{
 };
 use highwater::invariants::{LeaderEpoch, NodeId, NodeSet, Offset};
 use highwater::isr::{
-    AckLevel, CatchUpMode, IsrError, IsrEvent, IsrGroup, Probe, ReadLevel, RejectReason,
-    ShownPayload, Trace, TraceEvent, WriteReason, WriteResult,
+    AckLevel, CatchUpMode, IsrError, IsrGroup, Probe, ReadLevel, WriteReason, WriteResult,
 };
-use highwater::sim::KernelEvent;
+use highwater_engine::sim::KernelEvent;
+use highwater_isr::{IsrEvent, RejectReason, ShownPayload, Trace, TraceEvent};
 
 const NODE_1: NodeId = NodeId::new(0);
 const NODE_2: NodeId = NodeId::new(1);

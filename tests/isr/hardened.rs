@@ -2,15 +2,14 @@
 
 use crate::support::command::command;
 use crate::support::isr::{generator, scenario, search};
-use highwater::invariants::{
-    AckLevel, Event, GENERAL, ISR_PROTOCOL, InvariantId, Observer, Selection, View,
-};
-use highwater::isr::{
-    Branch, Generator, Observed, Operation, Outcome, Partition, Profile, Variant,
-};
+use highwater::invariants::{AckLevel, Event, InvariantId, Selection, View};
+use highwater::isr::{Operation, Outcome, Partition, Variant};
 use highwater::model;
-use highwater::run::{Run, Scenario, run};
-use highwater::search::Source;
+use highwater::run::{Scenario, run};
+use highwater_engine::run::Run;
+use highwater_engine::search::Source;
+use highwater_invariants::{GENERAL, ISR_PROTOCOL, Observer};
+use highwater_isr::{Branch, Generator, Observed, Profile};
 
 fn hardened(profile: Option<Profile>) -> Generator {
     Generator { profile, ..generator(Variant::Hardened) }

@@ -2,9 +2,10 @@
 //! linearizable read before an entry of its own epoch is committed?
 
 use crate::support::command::highwater;
-use highwater::explore::{Bounds, Exploration, Extent};
 use highwater::isr::{Guard, Hw, IsrModel, Reads, Rules, Settings, Variant};
-use highwater::model::{Model, Rule, rules_on};
+use highwater::model::{Model, Rule};
+use highwater_engine::explore::{Bounds, Exploration, Extent};
+use highwater_engine::model::rules_on;
 use predicates::str::contains;
 
 fn partition(hw: Hw, reads: Reads) -> IsrModel {

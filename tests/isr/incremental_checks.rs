@@ -1,14 +1,13 @@
 //! Checking only changes finds the same as checking everything.
 
 use crate::support::isr::without_each_rule;
-use highwater::invariants::{
-    Checker, Entry, Event, Findings, GENERAL, LeaderEpoch, NodeId, NodeSet, Observer, Offset,
-    Table, View,
-};
-use highwater::isr::{Generator, Observed, Partition, Rules, Variant};
+use highwater::invariants::{Entry, Event, LeaderEpoch, NodeId, NodeSet, Offset, View};
+use highwater::isr::{Partition, Rules, Variant};
 use highwater::run::Scenario;
-use highwater::search::Source;
-use highwater::sim::Untraced;
+use highwater_engine::search::Source;
+use highwater_engine::sim::Untraced;
+use highwater_invariants::{Checker, Findings, GENERAL, Observer, Table};
+use highwater_isr::{Generator, Observed};
 
 /// The view without revision numbers, so that a checker cannot skip unchanged parts.
 struct LookAtEverything<'v, V>(&'v V);

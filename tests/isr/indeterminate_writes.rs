@@ -2,9 +2,10 @@
 
 use crate::support::files::regression;
 use crate::support::isr::read;
-use highwater::invariants::{AckLevel, GENERAL, InvariantId, KeyId, ValueId};
+use highwater::invariants::{AckLevel, InvariantId, KeyId, ValueId};
 use highwater::isr::{IsrModel, Operation, Rules, Settings, Variant};
 use highwater::run::{Scenario, run};
+use highwater_invariants::GENERAL;
 
 /// Writes that are acknowledged after the leader's own append.
 fn leader_writes(key: u16, number: usize) -> impl Iterator<Item = Operation> {

@@ -2,13 +2,14 @@
 
 use crate::support::identity::identity;
 use crate::support::random_graph::draws;
-use highwater::explore::Bounds;
 use highwater::isr::{IsrModel, Operation, Rules, Settings, Variant};
-use highwater::live::{future, report, what_differs};
-use highwater::model::without;
+use highwater::live::what_differs;
 use highwater::prelude::*;
 use highwater::scenario::ScenarioFile;
 use highwater_base::test_size::sized;
+use highwater_engine::explore::Bounds;
+use highwater_engine::live::{future, report};
+use highwater_engine::model::without;
 use std::collections::HashMap;
 use std::path::Path;
 

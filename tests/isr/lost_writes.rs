@@ -3,17 +3,20 @@
 use crate::support::command::{Printed, run};
 use crate::support::files::regression;
 use crate::support::isr::{generator, read, scenario, search};
-use highwater::invariants::ledger::Promises;
 use highwater::invariants::{
-    AckLevel, Entry, Event, GENERAL, ISR_PROTOCOL, InvariantId, Ledger, NodeId, Observer, Offset,
-    Selection, View,
+    AckLevel, Entry, Event, InvariantId, Ledger, NodeId, Offset, Selection, View,
 };
-use highwater::isr::{Generator, IsrModel, Observed, Partition, Profile, Variant};
+use highwater::isr::{IsrModel, Partition, Variant};
 use highwater::model::Checked;
-use highwater::picture::{NoticePicture, Picture};
-use highwater::run::{Run, Scenario};
-use highwater::search::{Source, Tally};
-use highwater::sim::Untraced;
+use highwater::picture::Picture;
+use highwater::run::Scenario;
+use highwater_engine::run::Run;
+use highwater_engine::search::{Source, Tally};
+use highwater_engine::sim::Untraced;
+use highwater_invariants::ledger::Promises;
+use highwater_invariants::{GENERAL, ISR_PROTOCOL, Observer};
+use highwater_isr::{Generator, Observed, Profile};
+use highwater_render::NoticePicture;
 
 /// A run at its end.
 fn finished(scenario: &Scenario<IsrModel>, selection: Selection) -> Run<'_, IsrModel> {

@@ -1,8 +1,9 @@
 //! Facts about an operation: its kind, and the nodes, key, value and message that it names.
 
 use highwater::invariants::{AckLevel, KeyId, NodeId, ReadLevel, ValueId};
-use highwater::isr::{IsrModel, Offers, Operation};
+use highwater::isr::{IsrModel, Operation};
 use highwater::model::{Model, Operation as _};
+use highwater_isr::Offers;
 
 const A: NodeId = NodeId::new(0);
 const B: NodeId = NodeId::new(1);

@@ -3,10 +3,8 @@
 
 use crate::support::isr::{accepted, three_nodes, tick};
 use highwater::invariants::{NodeSet, Offset};
-use highwater::isr::{
-    AckLevel, GroupBuilder, IsrEvent, IsrGroup, Trace, TraceEvent, WriteReason, WriteResult,
-    WriteTicket,
-};
+use highwater::isr::{AckLevel, GroupBuilder, IsrGroup, WriteReason, WriteResult, WriteTicket};
+use highwater_isr::{IsrEvent, Trace, TraceEvent};
 use highwater_sim::Told;
 
 /// Three nodes with `min.insync.replicas` 2, none of which leaves the ISR for lag.

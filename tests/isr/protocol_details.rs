@@ -8,9 +8,10 @@
 use crate::support::isr::{isr_events_since, kinds_since, mark, table, three_nodes, tick};
 use highwater::invariants::{LeaderEpoch, NodeId, NodeSet, Offset};
 use highwater::isr::{
-    AckLevel, CatchUpMode, ConfigurationError, GroupBuilder, IsrError, IsrEvent, IsrGroup,
-    NodeProbe, Trace, WriteReason,
+    AckLevel, CatchUpMode, ConfigurationError, GroupBuilder, IsrError, IsrGroup, NodeProbe,
+    WriteReason,
 };
+use highwater_isr::{IsrEvent, Trace};
 
 const NODE_2: NodeId = NodeId::new(1);
 const NODE_3: NodeId = NodeId::new(2);

@@ -2,16 +2,14 @@
 //! claims. `.ci/mutants protocol` changes the protocol's code instead.
 
 use crate::support::isr::{generator, search, without_each_rule};
-use highwater::invariants::vocabulary::protocol::{Reply, Request, Step, Transfer};
-use highwater::invariants::{
-    AckLevel, Checker, Event, Findings, ISR_PROTOCOL, KeyId, Observer, Watch,
-};
-use highwater::isr::{
-    Generator, Guard, Hw, Partition, Reads, Recorder, Rules, Settings, ShownPayload, Variant,
-};
-use highwater::search::Source;
-use highwater::sim::{KernelEvent, KernelTrace, Tick, Untraced};
+use highwater::invariants::{AckLevel, Event, KeyId};
+use highwater::isr::{Guard, Hw, Partition, Reads, Rules, Settings, Variant};
 use highwater_base::test_size::sized;
+use highwater_engine::search::Source;
+use highwater_engine::sim::{KernelEvent, KernelTrace, Tick, Untraced};
+use highwater_invariants::vocabulary::protocol::{Reply, Request, Step, Transfer};
+use highwater_invariants::{Checker, Findings, ISR_PROTOCOL, Observer, Watch};
+use highwater_isr::{Generator, Recorder, ShownPayload};
 
 const HARDENED: Rules = Rules::of(Variant::Hardened);
 

@@ -1,11 +1,13 @@
 //! A partition without new operations becomes permanently idle; a single idle moment is not enough.
 
 use crate::support::isr::{generator, parse};
-use highwater::invariants::{Event, GENERAL, Observer, Settled, View};
-use highwater::isr::{Observed, Operation, Partition, Variant};
+use highwater::invariants::{Event, Settled, View};
+use highwater::isr::{Operation, Partition, Variant};
 use highwater::run::{Phase, Scenario, run};
-use highwater::search::Source;
-use highwater::sim::Untraced;
+use highwater_engine::search::Source;
+use highwater_engine::sim::Untraced;
+use highwater_invariants::{GENERAL, Observer};
+use highwater_isr::Observed;
 
 /// Without the guard, a follower with entries that the leader lacks receives an unsuitable replay again and again, each
 /// time after a pause.

@@ -1,11 +1,12 @@
 //! An operation counts either as refused or as applied. The model's answer decides.
 
 use crate::support::command::{Printed, highwater};
-use highwater::isr::{Generator, IsrError, Outcome};
+use highwater::isr::{IsrError, Outcome};
 use highwater::model::{self, Model};
 use highwater::run::Scenario;
-use highwater::search::Source;
-use highwater::sim::Untraced;
+use highwater_engine::search::Source;
+use highwater_engine::sim::Untraced;
+use highwater_isr::Generator;
 use serde_json::{Value, json};
 
 #[test]

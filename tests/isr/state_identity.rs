@@ -2,14 +2,15 @@
 
 use crate::support::isr::generator;
 use highwater::invariants::{
-    AckLevel, Checker, Event, Findings, GENERAL, InvariantId, KeyId, NodeId, ReadLevel, Selection,
-    Table, ValueId, View,
+    AckLevel, Event, InvariantId, KeyId, NodeId, ReadLevel, Selection, ValueId, View,
 };
-use highwater::isr::{IsrModel, Offers, Operation, Partition, Rules, Settings, Variant};
+use highwater::isr::{IsrModel, Operation, Partition, Rules, Settings, Variant};
 use highwater::model::{Checked, Identity, Model, Outcome, Words};
 use highwater::panel::Story;
 use highwater::run::Scenario;
-use highwater::search::Source;
+use highwater_engine::search::Source;
+use highwater_invariants::{Checker, Findings, GENERAL, Table};
+use highwater_isr::Offers;
 use std::collections::BTreeSet;
 
 const OFFERS: Offers = Offers { keys: 2, values: Some(2), left_out: 0, ..Offers::FRESH };

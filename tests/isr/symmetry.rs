@@ -1,7 +1,8 @@
 //! Symmetry: models whose behaviour does not depend on the names of nodes.
 
-use highwater::isr::{AckLevel, IsrEvent, IsrGroup, IsrModel, TraceEvent};
+use highwater::isr::{AckLevel, IsrGroup, IsrModel};
 use highwater::model::Model;
+use highwater_isr::{IsrEvent, TraceEvent};
 
 /// Writes one value to three nodes, led by `a`, where a follower must have the entry after one tick. Returns the nodes
 /// that leave the ISR, and its members when the HW first advances.

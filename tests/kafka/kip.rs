@@ -2,13 +2,13 @@
 //! `corpus/reference/tlc-counts.json`.
 
 use crate::support;
-use highwater::explore::{Checkpoint, Exploration, Explored, Extent, Limits};
 use highwater::invariants::{InvariantId, Selection, View};
-use highwater::kip::{
-    AsyncIsrModel, AsyncIsrSettings, HwOver, KipModel, KipSettings, KipState, Preset,
-};
-use highwater::model::{Checked, Identity, Model, Outcome, Words, rules_on};
+use highwater::kip::{AsyncIsrModel, KipModel, Preset};
+use highwater::model::{Checked, Identity, Model, Outcome, Words};
 use highwater_base::test_size::{is_full, sized};
+use highwater_engine::explore::{Checkpoint, Exploration, Explored, Extent, Limits};
+use highwater_engine::model::rules_on;
+use highwater_kafka::kip::{AsyncIsrSettings, HwOver, KipSettings, KipState};
 use serde_json::Value;
 use std::collections::BTreeSet;
 

@@ -2,15 +2,17 @@
 
 use crate::support::command::{self, Folder, Printed};
 use crate::support::files::{files, regression};
-use highwater::fuzz::{Choices, Codec, fuzz};
-use highwater::kip::{AsyncIsrModel, AsyncIsrSettings, HwOver, KipModel, KipSettings, Preset};
-use highwater::model::{Checked, Model, Outcome, without};
+use highwater::kip::{AsyncIsrModel, KipModel, Preset};
+use highwater::model::{Checked, Model, Outcome};
 use highwater::run::{Scenario, run};
 use highwater::scenario::ScenarioFile;
-use highwater::search::shrink::{Shrinker, Target};
-use highwater::search::{Source, Walk};
 use highwater::strategy;
 use highwater_base::test_size::sized;
+use highwater_engine::model::without;
+use highwater_engine::search::shrink::{Shrinker, Target};
+use highwater_engine::search::{Source, Walk};
+use highwater_fuzzing::{Choices, Codec, fuzz};
+use highwater_kafka::kip::{AsyncIsrSettings, HwOver, KipSettings};
 use predicates::prelude::PredicateBooleanExt;
 use predicates::str::contains;
 use proptest::prelude::*;
@@ -190,7 +192,7 @@ proptest! {
     #[test]
     fn random_walks_round_trip_through_files(
         preset in prop::sample::select(Preset::ALL.to_vec()),
-        off in prop::sample::subsequence(highwater::kip::Rules::NAMES.to_vec(), 0..=2),
+        off in prop::sample::subsequence(highwater_kafka::kip::Rules::NAMES.to_vec(), 0..=2),
         walk in strategy::scenarios(model(Preset::Kip101), 0..=40),
     ) {
         // Steps of another preset: some are not enabled here. Not every preset has every rule.

@@ -1,11 +1,13 @@
 //! The models of `KRaft` have the same numbers of states as TLC finds for their specifications, in every row of
 //! `corpus/reference/kraft-counts.json`.
 
-use highwater::explore::{Exploration, Explored, Extent};
 use highwater::invariants::Selection;
-use highwater::kraft::{KraftModel, KraftSettings, KraftState, Preset, Protection, Rules, View};
-use highwater::model::{Checked, Model, Outcome, Rule, Words, rules_on, without};
+use highwater::kraft::{KraftModel, Preset};
+use highwater::model::{Checked, Model, Outcome, Rule, Words};
 use highwater_base::test_size::{is_full, sized};
+use highwater_engine::explore::{Exploration, Explored, Extent};
+use highwater_engine::model::{rules_on, without};
+use highwater_kafka::kraft::{KraftSettings, KraftState, Protection, Rules, View};
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -2,11 +2,13 @@
 //! them.
 
 use crate::support::command::run;
-use highwater::explore::{Bounds, Exploration, Explored, Extent};
 use highwater::invariants::Selection;
-use highwater::kraft::{KraftModel, KraftSettings, Preset};
-use highwater::model::{Checked, Model, Rule, rules_on, without};
+use highwater::kraft::{KraftModel, Preset};
+use highwater::model::{Checked, Model, Rule};
 use highwater_base::test_size::{is_full, sized};
+use highwater_engine::explore::{Bounds, Exploration, Explored, Extent};
+use highwater_engine::model::{rules_on, without};
+use highwater_kafka::kraft::KraftSettings;
 use predicates::prelude::PredicateBooleanExt;
 use predicates::str::contains;
 use std::collections::BTreeSet;

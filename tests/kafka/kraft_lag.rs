@@ -2,9 +2,10 @@
 
 use crate::support::command::run;
 use crate::support::shortest::shortest;
-use highwater::explore::{Exploration, Extent};
 use highwater::kraft::{KraftModel, Preset};
-use highwater::model::{Model, without};
+use highwater::model::Model;
+use highwater_engine::explore::{Exploration, Extent};
+use highwater_engine::model::without;
 use predicates::prelude::PredicateBooleanExt;
 use predicates::str::contains;
 

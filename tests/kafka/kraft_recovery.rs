@@ -2,10 +2,12 @@
 
 use crate::support::command::run;
 use crate::support::shortest::shortest;
-use highwater::explore::{Exploration, Extent, Limits};
-use highwater::kraft::{KraftModel, Preset, Recovery};
-use highwater::model::{Model, without};
+use highwater::kraft::{KraftModel, Preset};
+use highwater::model::Model;
 use highwater_base::test_size::{is_full, sized};
+use highwater_engine::explore::{Exploration, Extent, Limits};
+use highwater_engine::model::without;
+use highwater_kafka::kraft::Recovery;
 use predicates::str::contains;
 
 /// Two brokers, with the maximum numbers of shutdowns that keep the log and that lose it.

@@ -1,12 +1,15 @@
 //! Each mistake of one server is reported as what it is, and a check that cannot apply is not counted.
 
-use highwater::explore::Bounds;
-use highwater::model::{Checked, without};
+use highwater::model::Checked;
+use highwater::nodes::*;
+use highwater::prelude::*;
 use highwater::run::{Phase, Scenario};
-use highwater::search::SequenceOptions;
-use highwater::search::shrink::{Shrinker, Target};
-use highwater::{live, nodes::*, prelude::*};
 use highwater_base::test_size::sized;
+use highwater_engine::explore::Bounds;
+use highwater_engine::live;
+use highwater_engine::model::without;
+use highwater_engine::search::SequenceOptions;
+use highwater_engine::search::shrink::{Shrinker, Target};
 use std::collections::BTreeSet;
 
 model! {

@@ -1,9 +1,9 @@
 //! Clocks stay within their bound and reach it, and timers follow them.
 
 use highwater::model::Checked;
-use highwater::search::SequenceOptions;
 use highwater::{nodes::*, prelude::*};
 use highwater_base::dice::seeds;
+use highwater_engine::search::SequenceOptions;
 use std::time::Duration;
 
 model! { struct Watches; }

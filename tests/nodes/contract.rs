@@ -1,12 +1,15 @@
 //! Each breach of the clients' contract is a violation, and correct protocols of other families are clean.
 
-use highwater::explore::{Bounds, Exploration};
-use highwater::model::{Checked, Operation, starts_of};
-use highwater::picture::{Picture, trace_text};
+use highwater::model::{Checked, Operation};
+use highwater::picture::Picture;
 use highwater::run::Scenario;
 use highwater::scenario::ScenarioFile;
-use highwater::search::SequenceOptions;
 use highwater::{nodes::*, prelude::*};
+use highwater_engine::explore::{Bounds, Exploration};
+use highwater_engine::model::starts_of;
+use highwater_engine::search::SequenceOptions;
+use highwater_nodes::Hosted;
+use highwater_render::trace_text;
 use serde_json::{Value as Json, json};
 use std::collections::BTreeSet;
 

@@ -1,11 +1,11 @@
 //! Two files, failing writes, damage, and nodes that stop.
 
-use highwater::explore::{Bounds, Exploration};
 use highwater::model::Checked;
 use highwater::run::Scenario;
-use highwater::search::Dice;
 use highwater::{nodes::*, prelude::*};
 use highwater_base::dice::seeds;
+use highwater_engine::explore::{Bounds, Exploration};
+use highwater_engine::search::Dice;
 use std::collections::BTreeSet;
 
 model! { struct Files; }

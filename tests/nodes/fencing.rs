@@ -2,10 +2,10 @@
 
 use highwater::invariants::{InvariantId, Selection};
 use highwater::model::Model;
-use highwater::run::Run;
 use highwater::{nodes::*, prelude::*};
 use highwater_base::dice::{Dice, seeds};
 use highwater_base::test_size::sized;
+use highwater_engine::run::Run;
 use std::collections::BTreeMap;
 use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher, Hash};
 

@@ -2,10 +2,10 @@
 
 use highwater::invariants::Selection;
 use highwater::model::Checked;
-use highwater::run::Run;
 use highwater::{nodes::*, prelude::*};
 use highwater_base::dice::{Dice, seeds};
 use highwater_base::test_size::sized;
+use highwater_engine::run::Run;
 use std::cell::RefCell;
 use std::collections::BTreeSet;
 

@@ -1,12 +1,13 @@
 //! What a model may claim beyond the usual recovery.
 
-use highwater::explore::{Bounds, Exploration, Explored};
 use highwater::model::{Checked, Model, Operation};
 use highwater::run::Scenario;
-use highwater::search::SequenceOptions;
 use highwater::{nodes::*, prelude::*};
 use highwater_base::dice::{Dice, seeds};
 use highwater_base::test_size::sized;
+use highwater_engine::explore::{Bounds, Exploration, Explored};
+use highwater_engine::search::SequenceOptions;
+use highwater_nodes::Plain;
 use serde_json::{Value as Json, json};
 use std::time::Duration;
 

@@ -3,10 +3,10 @@
 use crate::support::campaign::campaign;
 use highwater::model::{Checked, Model};
 use highwater::run::Scenario;
-use highwater::search::SequenceOptions;
 use highwater::{nodes::*, prelude::*};
 use highwater_base::dice::{Dice, seeds};
 use highwater_base::test_size::sized;
+use highwater_engine::search::SequenceOptions;
 use std::collections::BTreeSet;
 
 model! {

@@ -1,9 +1,10 @@
 //! Scenes hold back a node's work in progress, so a search finds the bugs of a slow disk.
 
-use highwater::model::{Checked, without};
-use highwater::search::SequenceOptions;
+use highwater::model::Checked;
 use highwater::{nodes::*, prelude::*};
 use highwater_base::dice::seeds;
+use highwater_engine::model::without;
+use highwater_engine::search::SequenceOptions;
 
 model! {
     struct Mirrors {

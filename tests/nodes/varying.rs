@@ -1,10 +1,12 @@
 //! A search draws the declared values of options, and names the options that it leaves alone.
 
-use highwater::model::{BadParameter, Checked, Fixed};
-use highwater::run::{NO_PANIC, Phase};
-use highwater::search::SequenceOptions;
-use highwater::search::shrink::{Shrinker, Target};
+use highwater::model::{BadParameter, Checked};
+use highwater::run::Phase;
 use highwater::{nodes::*, prelude::*};
+use highwater_engine::model::Fixed;
+use highwater_engine::run::NO_PANIC;
+use highwater_engine::search::SequenceOptions;
+use highwater_engine::search::shrink::{Shrinker, Target};
 use std::collections::{BTreeMap, BTreeSet};
 
 model! {

@@ -1,11 +1,12 @@
 //! Snapshots, applied state and voters, on scripted views. Naive checkers follow `docs/reference/production-logs.md`.
 
 use highwater::model::Checked;
-use highwater::run::{Run, Scenario};
-use highwater::search::Dice;
+use highwater::run::Scenario;
 use highwater::{nodes::*, prelude::*};
 use highwater_base::dice::seeds;
 use highwater_base::test_size::sized;
+use highwater_engine::run::Run;
+use highwater_engine::search::Dice;
 use std::cell::Cell;
 use std::collections::BTreeSet;
 
@@ -238,6 +239,6 @@ fn applied_state_is_never_ignored() {
     model.watch(
         &model.start(0).unwrap(),
         model.usual(),
-        &mut highwater::invariants::Findings::default(),
+        &mut highwater_invariants::Findings::default(),
     );
 }

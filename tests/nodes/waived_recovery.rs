@@ -3,8 +3,8 @@
 use crate::support::campaign::campaign;
 use highwater::model::Checked;
 use highwater::run::Scenario;
-use highwater::search::SequenceOptions;
 use highwater::{nodes::*, prelude::*};
+use highwater_engine::search::SequenceOptions;
 use std::time::Duration;
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]

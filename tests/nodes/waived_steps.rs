@@ -2,8 +2,8 @@
 //! puppets, which show whatever the test says.
 
 use highwater::model::Checked;
-use highwater::run::Run;
 use highwater::{nodes::*, prelude::*};
+use highwater_engine::run::Run;
 use std::cell::Cell;
 
 model! {

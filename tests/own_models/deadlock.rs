@@ -1,12 +1,12 @@
 //! States in which nothing can be done are found by every engine, unless a model may end there.
 
-use highwater::explore::Exploration;
 use highwater::invariants::Selection;
 use highwater::model::Checked;
 use highwater::prelude::*;
-use highwater::report::ExploreReport;
 use highwater::run::{Scenario, run};
-use highwater::search::{Source, Walk};
+use highwater_cli::report::ExploreReport;
+use highwater_engine::explore::Exploration;
+use highwater_engine::search::{Source, Walk};
 
 /// Philosophers who all take the left fork first, eat once, and leave.
 #[derive(Clone, Debug)]

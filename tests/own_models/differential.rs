@@ -6,16 +6,17 @@ mod model;
 mod options;
 mod reference;
 
-use highwater::explore::{Bounds, Explored, Extent};
 use highwater::invariants::Selection;
-use highwater::live::{self, LiveReport};
 use highwater::model::Checked;
 use highwater::run::run;
-use highwater::search::{Campaign, Dice, Stop, Walk};
-use highwater::team::{Workers, run_on};
 use highwater_base::dice::seeds;
 use highwater_base::stop;
 use highwater_base::test_size::sized;
+use highwater_engine::explore::{Bounds, Explored, Extent};
+use highwater_engine::live;
+use highwater_engine::live::LiveReport;
+use highwater_engine::search::{Campaign, Dice, Stop, Walk};
+use highwater_engine::team::{Workers, run_on};
 use highwater_engine::watch::Sightings;
 use model::{Flaw, Table};
 use options::Options;
@@ -27,7 +28,7 @@ use std::time::Duration;
 fn for_each_seed(usual: u64, expected: &[&str], case: impl Fn(&mut Dice) -> Vec<&'static str>) {
     let mut covered = BTreeMap::<_, u64>::new();
     for seed in seeds(usual) {
-        let result = highwater::run::caught(|| case(&mut Dice::new(seed, 0)));
+        let result = highwater_engine::run::caught(|| case(&mut Dice::new(seed, 0)));
         let names =
             result.unwrap_or_else(|why| panic!("HIGHWATER_CASES={seed}..{}: {why}", seed + 1));
         for name in names {

@@ -1,11 +1,11 @@
 //! Reports make no false claims about models at the edge of the contract.
 
-use highwater::explore::{Bounds, Certificate, Exploration, certify};
 use highwater::model::{Checked, Parameter};
 use highwater::prelude::*;
-use highwater::report::{ExploreReport, Finding};
 use highwater::run::{Scenario, run};
-use highwater::search::shrink::{Shrinker, Target};
+use highwater_cli::report::{ExploreReport, Finding};
+use highwater_engine::explore::{Bounds, Certificate, Exploration, certify};
+use highwater_engine::search::shrink::{Shrinker, Target};
 use serde::{Deserialize, Serialize};
 
 /// Walks along a road.

@@ -1,8 +1,9 @@
 //! Engines refuse faulty models at the start, and name the fault.
 
-use highwater::explore::obstacle;
-use highwater::model::{Identity, Words, flaw};
+use highwater::model::{Identity, Words};
 use highwater::prelude::*;
+use highwater_engine::explore::obstacle;
+use highwater_engine::model::flaw;
 
 /// A model in which something is wrong.
 #[derive(Clone, Debug)]

@@ -1,10 +1,10 @@
 //! A model can have several initial states, and can bound its explorations itself.
 
-use highwater::explore::{Exploration, Extent};
 use highwater::model::{Checked, Model, Outcome};
 use highwater::property::{Properties, Property, always};
 use highwater::run::{Phase, Scenario, run};
-use highwater::search::{Campaign, Walk, shrink_all};
+use highwater_engine::explore::{Exploration, Extent};
+use highwater_engine::search::{Campaign, Walk, shrink_all};
 use highwater_tests::campaign::campaign;
 
 /// A walker who starts at one of several places and goes east.

@@ -1,13 +1,13 @@
 //! One new row defines an operation for every engine.
 
-use highwater::explore::Exploration;
-use highwater::fuzz::{Choices, Codec};
 use highwater::model::{Checked, Kind, Operation};
 use highwater::prelude::*;
 use highwater::run::{Scenario, run};
 use highwater::scenario::ScenarioFile;
-use highwater::search::shrink::{Shrinker, Target};
-use highwater::search::{Campaign, Results, Source, Walk};
+use highwater_engine::explore::Exploration;
+use highwater_engine::search::shrink::{Shrinker, Target};
+use highwater_engine::search::{Campaign, Results, Source, Walk};
+use highwater_fuzzing::{Choices, Codec};
 use highwater_tests::campaign::campaign;
 use std::path::Path;
 

@@ -3,8 +3,8 @@
 use highwater::invariants::Selection;
 use highwater::model::{Model, Outcome};
 use highwater::property::{Properties, Property, always};
-use highwater::run::{Breach, Promise};
-use highwater::search::{Campaign, Ended, Flaw, Unsound, Walk};
+use highwater_engine::run::{Breach, Promise};
+use highwater_engine::search::{Campaign, Ended, Flaw, Unsound, Walk};
 use highwater_tests::campaign::campaign;
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;

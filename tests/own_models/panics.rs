@@ -1,11 +1,12 @@
 //! A panicking model violates a property of every model. The violation is found, shrunk and reported like any other.
 
-use highwater::explore::{Certificate, Exploration, Extent, Limits, certify};
 use highwater::model::{Checked, Model, Outcome};
 use highwater::property::{Properties, Property, always};
-use highwater::run::{Failure, NO_PANIC, Phase, Scenario, run};
-use highwater::search::shrink::Target;
-use highwater::search::{Ended, Walk, shrink_all};
+use highwater::run::{Failure, Phase, Scenario, run};
+use highwater_engine::explore::{Certificate, Exploration, Extent, Limits, certify};
+use highwater_engine::run::NO_PANIC;
+use highwater_engine::search::shrink::Target;
+use highwater_engine::search::{Ended, Walk, shrink_all};
 use highwater_tests::campaign::campaign;
 use serde::{Deserialize, Serialize};
 

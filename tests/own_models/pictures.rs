@@ -1,9 +1,10 @@
 //! Pictures of states without a drawing of their own: steps name only what they change.
 
-use highwater::picture::{Picture, TEXT_WIDTH};
+use highwater::picture::Picture;
 use highwater::prelude::*;
 use highwater::run::Scenario;
 use highwater::scenario::ScenarioFile;
+use highwater_render::TEXT_WIDTH;
 
 operations! {
     enum Step {

@@ -1,13 +1,13 @@
 //! The kinds of properties: of states, of steps, of whole runs, and reachability.
 
-use highwater::explore::Exploration;
 use highwater::machine::StateMachine;
 use highwater::model::{Checked, Model, Outcome};
 use highwater::property::{
     Judgement, Monitor, Properties, Property, Transition, always, monitor, reachable, step,
 };
-use highwater::report::ExploreReport;
 use highwater::run::{Scenario, Verdict, run};
+use highwater_cli::report::ExploreReport;
+use highwater_engine::explore::Exploration;
 
 /// A lamp that can be made brighter and darker.
 #[derive(Clone, Debug)]

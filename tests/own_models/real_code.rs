@@ -1,11 +1,12 @@
 //! Real code gets the verdicts of a model, and its own failures are named.
 
 use crate::user_mistakes::{expect, expect_with};
-use highwater::model::{Checked, Fixed, Model};
+use highwater::model::{Checked, Model};
 use highwater::nodes::Nodes;
-use highwater::search::{Campaign, SequenceOptions};
 use highwater::system::Real;
 use highwater_base::test_size::sized;
+use highwater_engine::model::Fixed;
+use highwater_engine::search::{Campaign, SequenceOptions};
 use highwater_tests::campaign::campaign;
 use own_models::real::{self, Call, EXECUTED, Holder, Running, SOUND};
 use serde_json::{Value, json};

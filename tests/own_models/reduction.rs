@@ -3,13 +3,13 @@
 #[path = "../../benches/versus/two_phase_commit.rs"]
 mod two_phase_commit;
 
-use highwater::explore::{Bounds, Exploration, Explored, Extent, Reduction};
 use highwater::invariants::{Renaming, Selection};
 use highwater::isr::IsrModel;
 use highwater::kip::{KipModel, Preset};
 use highwater::model::{Checked, Footprint, Model, Outcome, Places, Words};
 use highwater::prelude::*;
 use highwater_base::test_size::sized;
+use highwater_engine::explore::{Bounds, Exploration, Explored, Extent, Reduction};
 use proptest::collection::vec;
 use proptest::prelude::{Just, Strategy, prop_assert, prop_assert_eq, prop_oneof};
 use proptest::test_runner::{Config, RngAlgorithm, TestRng, TestRunner};
@@ -34,7 +34,7 @@ fn both<M: Checked>(exploration: &Exploration<'_, M>) -> [Explored<M>; 2] {
 
 /// How many operations the shortest violation of each property takes.
 fn lengths<M: Checked>(explored: &Explored<M>) -> Vec<(&'static str, usize)> {
-    let one = |one: &highwater::explore::Counterexample<M>| {
+    let one = |one: &highwater_engine::explore::Counterexample<M>| {
         (
             highwater::invariants::PropertyId::name(&one.failure.property()),
             one.scenario.operations.len(),
@@ -405,7 +405,7 @@ fn impossible_reductions_have_a_reason() {
     let kip = KipModel::of(Preset::Kip320);
     let exploration = Exploration::of(&kip);
     assert!(refused(&exploration).contains("does not say what its operations read and write"));
-    let no_panic = Selection::only(highwater::run::NO_PANIC);
+    let no_panic = Selection::only(highwater_engine::run::NO_PANIC);
     let exploration = Exploration { selection: no_panic, ..exploration };
     assert!(refused(&exploration).contains("any operation may violate no-panic"));
 }

@@ -1,9 +1,9 @@
 //! Partial-order reduction where it must be careful: properties of steps, limits and bounds of the model, and panics.
 
-use highwater::explore::{Exploration, Explored, Reduction};
 use highwater::invariants::{PropertyId, Selection};
 use highwater::model::Checked;
 use highwater::prelude::*;
+use highwater_engine::explore::{Exploration, Explored, Reduction};
 
 operations! {
     #[derive(Copy)]

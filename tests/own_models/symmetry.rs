@@ -1,9 +1,9 @@
 //! A state machine's symmetry in one line: it leaves one state of each class, and a false one is detected.
 
-use highwater::explore::{Exploration, Explored};
 use highwater::invariants::Renaming;
 use highwater::prelude::*;
 use highwater::symmetry::{Id, Symmetry, Unordered, Value};
+use highwater_engine::explore::{Exploration, Explored};
 use std::collections::BTreeSet;
 
 model! {

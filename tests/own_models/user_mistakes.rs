@@ -2,8 +2,8 @@
 
 use assert_cmd::Command;
 use highwater::prelude::*;
-use highwater::run::caught;
 use highwater_base::test_size::sized;
+use highwater_engine::run::caught;
 use own_models::mistakes::{Counter, Tasks, Token};
 use own_models::register::Register;
 use serde_json::{Value, json};

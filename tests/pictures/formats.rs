@@ -8,11 +8,13 @@ use highwater::isr::IsrModel;
 use highwater::kip::{AsyncIsrModel, KipModel, Preset};
 use highwater::kraft::{self, KraftModel};
 use highwater::model::Checked;
-use highwater::picture::{Index, Picture, Splice};
+use highwater::picture::Picture;
 use highwater::raft::RaftModel;
-use highwater::scenario::{Heading, ScenarioFile};
+use highwater::scenario::ScenarioFile;
 use highwater::wal::WalModel;
 use highwater_base::test_size::sized;
+use highwater_engine::scenario::Heading;
+use highwater_render::{Index, Splice};
 use predicates::prelude::PredicateBooleanExt;
 use predicates::str::contains;
 use serde::Deserialize;
@@ -121,7 +123,7 @@ fn diagrams_fit_their_width_and_mark_violations() {
                 assert!(!line.chars().any(char::is_control), "{line:?}");
             }
             // The phases after the first violation are left out.
-            let is_drawn = |it: &&highwater::picture::ViolationPicture| {
+            let is_drawn = |it: &&highwater_render::ViolationPicture| {
                 it.phase == "operations" || it.step <= picture.violations[0].step
             };
             for violation in picture.violations.iter().filter(is_drawn) {
@@ -174,7 +176,7 @@ fn mermaid_diagrams_are_valid() {
         let first = |index| picture.steps[..index].iter().map(|step| step.events.len()).sum();
         let shown: BTreeSet<usize> =
             shown.flat_map(|(index, step)| (first(index)..).take(step.events.len())).collect();
-        let arrived = |message: &highwater::panel::Message| {
+        let arrived = |message: &highwater_engine::panel::Message| {
             message.arrivals.iter().filter(|arrival| shown.contains(&arrival.event)).count()
         };
         let arrived: usize = picture.messages.iter().map(arrived).sum();

@@ -2,11 +2,13 @@
 
 use crate::support::files::regression;
 use crate::support::isr::{parse, read};
-use highwater::invariants::{Names, Selection, View};
+use highwater::invariants::{Selection, View};
 use highwater::isr::IsrModel;
-use highwater::picture::{ITF_BYTES_MAX, ItfTooLarge, Picture, trace_json, trace_text};
-use highwater::run::Run;
+use highwater::picture::Picture;
 use highwater::scenario::ScenarioFile;
+use highwater_engine::run::Run;
+use highwater_invariants::Names;
+use highwater_render::{ITF_BYTES_MAX, ItfTooLarge, trace_json, trace_text};
 use serde_json::{Value, json};
 use std::num::NonZeroUsize;
 

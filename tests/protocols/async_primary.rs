@@ -3,16 +3,17 @@
 use crate::support::command::{Folder, run};
 use crate::support::golden::assert_all_pass;
 use crate::support::identity::identity;
-use highwater::async_primary::{
-    AsyncPrimaryAnswer as Answer, AsyncPrimaryCluster, AsyncPrimaryConfiguration,
-    AsyncPrimaryModel, AsyncPrimaryOperation, AsyncPrimarySettings, GoldenAsyncPrimary, Guard,
-    Rules, Variant,
-};
+use highwater::async_primary::{AsyncPrimaryCluster, AsyncPrimaryConfiguration, AsyncPrimaryModel};
 use highwater::cluster::Cluster;
-use highwater::invariants::{AckLevel, Findings, NodeId, ReadLevel, Renaming, Selection};
+use highwater::invariants::{AckLevel, NodeId, ReadLevel, Renaming, Selection};
 use highwater::model::{Checked, Model, Outcome, Words};
-use highwater::search::{Source, Walk};
+use highwater_async_primary::{
+    AsyncPrimaryAnswer as Answer, AsyncPrimaryOperation, AsyncPrimarySettings, GoldenAsyncPrimary,
+    Guard, Rules, Variant,
+};
 use highwater_base::test_size::sized;
+use highwater_engine::search::{Source, Walk};
+use highwater_invariants::Findings;
 use predicates::str::contains;
 use std::collections::HashMap;
 

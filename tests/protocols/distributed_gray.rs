@@ -3,8 +3,8 @@
 use crate::support::command::{Folder, Printed, run};
 use highwater::model::{Checked, Model};
 use highwater::nodes::Nodes;
-use highwater::search::SequenceOptions;
 use highwater_base::test_size::sized;
+use highwater_engine::search::SequenceOptions;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 

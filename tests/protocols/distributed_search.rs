@@ -4,7 +4,7 @@ use crate::support::command::{Folder, Printed, run};
 use crate::support::files::project;
 use highwater::model::{Checked, Model};
 use highwater::nodes::Nodes;
-use highwater::search::SequenceOptions;
+use highwater_engine::search::SequenceOptions;
 
 #[test]
 fn only_parameters_that_are_not_given_vary() {

@@ -2,11 +2,12 @@
 
 use crate::support::command::{Printed, run};
 use highwater::isr_distributed::{Broker, model};
-use highwater::model::{Checked, Model, Operation, without};
+use highwater::model::{Checked, Model, Operation};
 use highwater::nodes::{Cluster, Id, LogNode, LogView, Nodes, Step};
 use highwater::run::Scenario;
-use highwater::search::SequenceOptions;
 use highwater_base::test_size::sized;
+use highwater_engine::model::without;
+use highwater_engine::search::SequenceOptions;
 
 /// The stalls of revision 2, each with parameters that show it.
 const STALLS: [(&str, &str); 4] = [

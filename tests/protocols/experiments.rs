@@ -1,9 +1,14 @@
 //! The protocols of the family give the same results as the reference simulator's own experiments.
 
 use crate::support::command::{Printed, run};
-use highwater::family::{Contender, EXPERIMENTS, PROTOCOLS, Protocol, first_disagreement};
 use highwater::invariants::AckLevel;
-use highwater::{async_primary, raft, strategy, wal};
+use highwater::strategy;
+use highwater_async_primary as async_primary;
+use highwater_experiments::family::{
+    Contender, EXPERIMENTS, PROTOCOLS, Protocol, first_disagreement,
+};
+use highwater_raft as raft;
+use highwater_wal as wal;
 use serde_json::{Value, json};
 
 /// The observations of an experiment, trial by trial.

@@ -4,7 +4,8 @@
 use crate::support::golden::assert_all_pass;
 use highwater::cluster::Cluster;
 use highwater::invariants::{AckLevel, ReadLevel};
-use highwater::raft::{GoldenRaft, RaftCluster, RaftConfiguration};
+use highwater::raft::{RaftCluster, RaftConfiguration};
+use highwater_raft::GoldenRaft;
 
 #[test]
 fn all_150_golden_runs_pass() {

@@ -2,14 +2,17 @@
 
 use crate::support::command::highwater;
 use crate::support::identity::identity;
-use highwater::explore::{Bounds, Exploration, Extent};
 use highwater::invariants::Selection;
-use highwater::model::{Model, Outcome, without};
-use highwater::raft::{self, RaftModel, RaftSettings, RaftState, RaftVariant, Rules};
+use highwater::model::{Model, Outcome};
+use highwater::raft::RaftModel;
 use highwater::run::Scenario;
-use highwater::scenario::property_named;
-use highwater::search::{SequenceOptions, Sequences};
 use highwater_base::test_size::sized;
+use highwater_engine::explore::{Bounds, Exploration, Extent};
+use highwater_engine::model::without;
+use highwater_engine::scenario::property_named;
+use highwater_engine::search::{SequenceOptions, Sequences};
+use highwater_raft as raft;
+use highwater_raft::{RaftSettings, RaftState, RaftVariant, Rules};
 use predicates::str::contains;
 use std::collections::HashMap;
 

@@ -2,13 +2,11 @@
 
 use crate::support::golden::{assert_all_pass, conformance, reference};
 use highwater::cluster::{Cluster, Served};
-use highwater::conform::GoldenFile;
 use highwater::invariants::{AckLevel, KeyId, NodeId, Offset, ReadLevel};
 use highwater::model::{Model, Outcome};
-use highwater::wal::{
-    GoldenWal, WalAck, WalAnswer, WalCluster, WalConfiguration, WalModel, WalOperation,
-    WalSyncMode, WalWritten,
-};
+use highwater::wal::{WalCluster, WalConfiguration, WalModel};
+use highwater_golden::GoldenFile;
+use highwater_wal::{GoldenWal, WalAck, WalAnswer, WalOperation, WalSyncMode, WalWritten};
 use std::io::Write;
 
 #[test]

@@ -3,9 +3,9 @@
 
 use crate::risk::truth::{Cluster, KINDS, MINIMUM, Settings, UNCLEAN};
 use crate::risk::{Folder, each, group};
-use highwater::search::Dice;
 use highwater_base::dice::seeds;
 use highwater_base::test_size::sized;
+use highwater_engine::search::Dice;
 use serde_json::Value;
 
 #[derive(Clone, Copy, PartialEq, Debug)]

@@ -3,9 +3,9 @@
 
 use crate::risk::truth::{Cluster, KINDS, MINIMUM, Partition, Topic, UNCLEAN};
 use crate::risk::{Folder, each, texts};
-use highwater::search::Dice;
 use highwater_base::dice::seeds;
 use highwater_base::test_size::sized;
+use highwater_engine::search::Dice;
 use serde_json::Value;
 use std::collections::BTreeSet;
 

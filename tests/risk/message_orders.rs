@@ -3,9 +3,11 @@
 
 use crate::risk::Folder;
 use crate::support::shortest::shortest;
-use highwater::kraft::{KraftModel, Preset, Recovery};
-use highwater::model::{Model, without};
+use highwater::kraft::{KraftModel, Preset};
+use highwater::model::Model;
 use highwater_base::test_size::{is_full, sized};
+use highwater_engine::model::without;
+use highwater_kafka::kraft::Recovery;
 
 /// Compares all sets of up to two fencings, crashes and lost logs on two brokers. Returns those that lose a record.
 fn losing_sets(model: &KraftModel, options: &str) -> Vec<String> {

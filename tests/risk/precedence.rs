@@ -1,9 +1,9 @@
 //! Whose setting counts. `real/` tests the same rules on a running Kafka.
 
 use crate::risk::{Folder, IN_SYNC, group};
-use highwater::search::Dice;
 use highwater_base::dice::seeds;
 use highwater_base::test_size::sized;
+use highwater_engine::search::Dice;
 use serde_json::Value;
 
 /// The name of a setting in JSON, for topics and for nodes, then its less durable value and its more durable one.

@@ -1,7 +1,7 @@
 //! A random cluster of which everything is known, and what Kafka's tools print for it. It shares no code with `risk`.
 
 use crate::risk::Folder;
-use highwater::search::Dice;
+use highwater_engine::search::Dice;
 use std::collections::BTreeMap;
 
 pub const MINIMUM: &str = "min.insync.replicas";

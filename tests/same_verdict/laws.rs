@@ -5,11 +5,13 @@ use super::protocol::Run;
 use super::untidy::{Noise, Omission, answer_first, digest_records};
 use super::{for_each_traced_seed, plain_and_changed, with_late_shrinks};
 use highwater::model::Checked;
-use highwater::raft::{self, RaftModel, RaftSettings, RaftVariant};
-use highwater::search::{SequenceOptions, Sequences, Source};
-use highwater::trace::{ByPictures, record};
+use highwater::raft::RaftModel;
 use highwater_base::dice::{Dice, seeds};
 use highwater_base::test_size::sized;
+use highwater_engine::search::{SequenceOptions, Sequences, Source};
+use highwater_raft as raft;
+use highwater_raft::{RaftSettings, RaftVariant};
+use highwater_trace::{ByPictures, record};
 use serde_json::{Value as Json, json};
 
 /// A file for each node, and for some other writers. Their events may be in the files of the nodes too.

@@ -2,8 +2,8 @@
 
 use super::protocol::{NODES, Run};
 use crate::support::command::Folder;
-use highwater::trace::{TraceError, TraceFile};
-use highwater::validate::trace::TraceReport;
+use highwater_cli::validate::trace::TraceReport;
+use highwater_trace::{TraceError, TraceFile};
 use serde_json::{Value as Json, json};
 use std::collections::BTreeSet;
 use std::fmt;

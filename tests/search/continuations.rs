@@ -2,7 +2,7 @@
 
 use highwater::model::Checked;
 use highwater::prelude::*;
-use highwater::run::Run;
+use highwater_engine::run::Run;
 
 model! {
     /// Opens after a code, and jams at the first wrong digit. So random walks hardly ever open it.

@@ -1,10 +1,11 @@
 //! Same seed, same result: on any number of threads, every time.
 
-use highwater::invariants::GENERAL;
-use highwater::isr::{Generator, IsrModel, Offers};
-use highwater::run::Run;
+use highwater::isr::IsrModel;
 use highwater::scenario::ScenarioFile;
-use highwater::search::{Campaign, Results, Source, Stop};
+use highwater_engine::run::Run;
+use highwater_engine::search::{Campaign, Results, Source, Stop};
+use highwater_invariants::GENERAL;
+use highwater_isr::{Generator, Offers};
 use std::path::Path;
 
 fn search(threads: usize, seed: u64, stop: Stop) -> Results {

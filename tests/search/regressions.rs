@@ -4,18 +4,22 @@
 use super::stale::{self, Stale};
 use crate::support::files::{files, project, regressions};
 use highwater::async_primary::AsyncPrimaryModel;
-use highwater::explore::Exploration;
 use highwater::invariants::{InvariantId, Selection};
 use highwater::isr::IsrModel;
-use highwater::kip::{AsyncIsrModel, HwOver, KipModel, Preset};
+use highwater::kip::{AsyncIsrModel, KipModel, Preset};
 use highwater::kraft::{self, KraftModel};
-use highwater::model::{Checked, rules_off};
+use highwater::model::Checked;
 use highwater::raft::RaftModel;
-use highwater::run::{Failure, Phase, Run, Scenario, remedies, run};
-use highwater::scenario::{Expectation, Heading, ScenarioFile};
-use highwater::search::shrink::{Shrinker, Target};
+use highwater::run::{Failure, Phase, Scenario, run};
+use highwater::scenario::{Expectation, ScenarioFile};
 use highwater::wal::WalModel;
 use highwater_base::test_size::sized;
+use highwater_engine::explore::Exploration;
+use highwater_engine::model::rules_off;
+use highwater_engine::run::{Run, remedies};
+use highwater_engine::scenario::Heading;
+use highwater_engine::search::shrink::{Shrinker, Target};
+use highwater_kafka::kip::HwOver;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 

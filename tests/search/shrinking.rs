@@ -1,11 +1,12 @@
 //! Guarantees of shrinking: the result is shorter, has the same violation, and contains no removable operation.
 
 use highwater::invariants::{InvariantId, Selection};
-use highwater::isr::{Generator, IsrModel};
+use highwater::isr::IsrModel;
 use highwater::model::Model;
 use highwater::run::{Failure, Phase, Scenario, run};
-use highwater::search::Source;
-use highwater::search::shrink::{Case, Shrinker, Target};
+use highwater_engine::search::Source;
+use highwater_engine::search::shrink::{Case, Shrinker, Target};
+use highwater_isr::Generator;
 
 /// The first sequences of 200 operations that violate `invariant` while operations are applied.
 fn long_failures(invariant: InvariantId, count: usize) -> Vec<(Scenario<IsrModel>, Failure)> {

@@ -2,10 +2,11 @@
 
 use crate::support::command::{Folder, Printed};
 use crate::support::files::{project, regression};
-use highwater::model::{Checked, Scope, rules_off};
+use highwater::model::{Checked, Scope};
 use highwater::run::run;
 use highwater::scenario::{Expectation, ScenarioFile};
 use highwater_base::files::name_of;
+use highwater_engine::model::rules_off;
 use std::path::{Path, PathBuf};
 
 /// A scenario that does not end as it expects.

@@ -1,7 +1,7 @@
 //! The search that many tests run.
 
 use highwater::invariants::Selection;
-use highwater::search::{Campaign, Stop};
+use highwater_engine::search::{Campaign, Stop};
 
 /// The first sequences of seed 0, whatever they violate.
 pub fn campaign<S>(source: &S, sequences: u64, selection: Selection) -> Campaign<'_, S> {

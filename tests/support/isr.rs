@@ -1,13 +1,11 @@
 //! Partitions, scenarios and searches of the model `isr`.
 
 use highwater::invariants::Selection;
-use highwater::isr::{
-    Generator, GroupBuilder, IsrEvent, IsrGroup, IsrModel, Rules, Trace, TraceEvent, Variant,
-    WriteReason, WriteResult,
-};
+use highwater::isr::{GroupBuilder, IsrGroup, IsrModel, Rules, Variant, WriteReason, WriteResult};
 use highwater::model::Model;
 use highwater::scenario::ScenarioFile;
-use highwater::search::{Campaign, Results, Stop};
+use highwater_engine::search::{Campaign, Results, Stop};
+use highwater_isr::{Generator, IsrEvent, Trace, TraceEvent};
 use highwater_sim::Told;
 use std::collections::BTreeMap;
 use std::ops::Range;

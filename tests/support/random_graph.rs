@@ -1,7 +1,7 @@
 //! Random graphs as models, with a naive liveness checker.
 
-use highwater::live::Lasso;
 use highwater::prelude::*;
+use highwater_engine::live::Lasso;
 
 /// A small random graph, with fairness conditions and two predicates on states.
 #[derive(Clone, Debug)]

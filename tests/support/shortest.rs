@@ -1,8 +1,8 @@
 //! The length of a shortest violation of one property, found by exploring all states.
 
-use highwater::explore::{Exploration, Extent};
 use highwater::invariants::Selection;
 use highwater::model::Checked;
+use highwater_engine::explore::{Exploration, Extent};
 
 /// The number of operations in a shortest run that violates the property; `None` if no run does.
 pub fn shortest<M: Checked>(model: &M, invariant: &str) -> Option<usize> {

@@ -1,9 +1,10 @@
 //! Time, syncs, replies and crashes of a service are steps, and nothing else happens by itself.
 
 use highwater::model::{Checked, Operation};
-use highwater::run::{Scenario, difference_of_runs};
-use highwater::search::SequenceOptions;
+use highwater::run::Scenario;
 use highwater::{nodes::*, prelude::*};
+use highwater_engine::run::difference_of_runs;
+use highwater_engine::search::SequenceOptions;
 use highwater_tokio::{Host, Links, Service, Tokio};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;

@@ -1,13 +1,5 @@
 //! Coverage-guided fuzzing of any model: fuzz inputs as scenarios, the coverage of a corpus, and the fuzz targets.
 //!
-//! A `cargo fuzz` target for your own model is one line:
-//!
-//! ```ignore
-//! libfuzzer_sys::fuzz_target!(|bytes: &[u8]| highwater::fuzz::check(&TwoPhaseCommit::default(), bytes));
-//! ```
-//!
-//! Scenarios also implement `arbitrary::Arbitrary`, for targets with other checks.
-//!
 //! The targets' code is in this module, so that tests on stable Rust replay a corpus with the same functions.
 
 pub mod scenario_file;

@@ -5,50 +5,29 @@
 //! |-|-|
 //! | `web` | the command `ui` |
 //! | `cluster` | the options `--hosts` and `--workers` |
-//! | `play` | the command and the module `play` |
+//! | `play` | the command `play` |
 //! | `proptest` | the module `strategy` |
 
+pub mod collections;
+pub mod fuzz;
+pub mod invariants;
+pub mod lab;
+pub mod live;
+pub mod machine;
+pub mod model;
+pub mod nodes;
+pub mod panel;
+pub mod picture;
+pub mod plan;
 pub mod prelude;
+pub mod property;
+pub mod run;
+pub mod scenario;
+pub mod symmetry;
+pub mod system;
+pub mod trace;
 
-#[doc(inline)]
-pub use highwater_cli::lab;
-#[doc(hidden)]
-pub use highwater_cli::report;
 #[doc(inline)]
 #[cfg(feature = "proptest")]
 pub use highwater_cli::strategy;
-#[doc(inline)]
-pub use highwater_engine::{
-    collections, declare_model, explore, live, machine, model, operations, panel, property, run,
-    scenario, search, symmetry, system,
-};
-#[doc(hidden)]
-pub use highwater_engine::{sim, team, walk};
-#[doc(inline)]
-pub use highwater_fuzzing as fuzz;
-#[doc(hidden)]
-pub use highwater_golden as conform;
-#[doc(inline)]
-pub use highwater_nodes as nodes;
-#[doc(hidden)]
-#[cfg(feature = "play")]
-pub use highwater_play as play;
-#[doc(hidden)]
-pub use highwater_registry::any;
-#[doc(inline)]
-pub use highwater_registry::plan;
-#[doc(inline)]
-pub use highwater_render as picture;
-#[doc(hidden)]
-pub use highwater_sim as cluster;
-#[doc(inline)]
-pub use highwater_trace as trace;
-
-/// The invariants of a replicated log, one file each.
-pub mod invariants {
-    pub use highwater_invariants::*;
-
-    /// Hides what only the crates of nodes and traces use.
-    #[allow(hidden_glob_reexports)]
-    mod distributed {}
-}
+pub use highwater_engine::{declare_model, operations};

@@ -5,7 +5,7 @@
 use highwater::invariants::{NodeId, Renaming};
 use highwater::model::{Identity, Words};
 use highwater::prelude::*;
-use highwater::search::Dice;
+use highwater_engine::search::Dice;
 
 operations! {
     #[derive(Copy)]

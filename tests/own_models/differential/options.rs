@@ -1,11 +1,13 @@
 //! Random combinations of the options of an exploration.
 
 use super::model::{NOT_RENAMED, Table};
-use highwater::explore::{Bounds, Checkpoint, Exploration, Explored, Extent, Limits, Reduction};
 use highwater::invariants::Selection;
 use highwater::model::Model;
-use highwater::search::Dice;
-use highwater::team::{Workers, run_on};
+use highwater_engine::explore::{
+    Bounds, Checkpoint, Exploration, Explored, Extent, Limits, Reduction,
+};
+use highwater_engine::search::Dice;
+use highwater_engine::team::{Workers, run_on};
 use std::cell::Cell;
 use std::path::Path;
 
@@ -28,7 +30,7 @@ pub(super) struct Options {
 }
 
 pub(super) fn on_threads<T: Send>(threads: usize, work: impl FnOnce() -> T + Send) -> T {
-    highwater::lab::thread_pool(Some(threads as u16)).unwrap().install(work)
+    highwater_cli::lab::thread_pool(Some(threads as u16)).unwrap().install(work)
 }
 
 /// The checkpoints to begin and to resume in a folder.

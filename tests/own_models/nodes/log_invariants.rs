@@ -1,13 +1,14 @@
 //! The invariants of a log agree with naive ones that see only the pictures, in runs of protocols with planted bugs.
 
 use super::{isr, raft};
-use highwater::model::{Checked, Model, without};
+use highwater::model::{Checked, Model};
 use highwater::nodes::{Cluster, Fault, Id, Limit, Node, Nodes, Step};
 use highwater::panel::{Look, Panel, Story};
 use highwater::run::{Phase, Scenario};
-use highwater::search::SequenceOptions;
 use highwater_base::dice::seeds;
 use highwater_base::test_size::sized;
+use highwater_engine::model::without;
+use highwater_engine::search::SequenceOptions;
 use std::collections::{BTreeMap, BTreeSet};
 
 type Entry = (i64, String);

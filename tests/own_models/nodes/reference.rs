@@ -1,9 +1,9 @@
 //! The simulator reaches as many states as a naive one, with every kind of fault, and with symmetry.
 
-use highwater::explore::{Bounds, Exploration};
 use highwater::invariants::Renaming;
 use highwater::{nodes::*, prelude::*};
 use highwater_base::test_size::sized;
+use highwater_engine::explore::{Bounds, Exploration};
 use std::collections::{BTreeMap, BTreeSet};
 
 model! { pub struct Gossip; }

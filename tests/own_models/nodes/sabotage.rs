@@ -3,12 +3,14 @@
 
 use super::naive_contract::judge;
 use super::{chain, isr, raft};
-use highwater::explore::Bounds;
 use highwater::model::Checked;
-use highwater::search::{Dice, SequenceOptions};
-use highwater::{live, nodes::*, prelude::*};
+use highwater::nodes::*;
+use highwater::prelude::*;
 use highwater_base::dice::seeds;
 use highwater_base::test_size::sized;
+use highwater_engine::explore::Bounds;
+use highwater_engine::live;
+use highwater_engine::search::{Dice, SequenceOptions};
 use own_models::examples::{abd, multi_paxos, snapshots, viewstamped};
 use std::cell::Cell;
 use std::collections::BTreeSet;
@@ -161,7 +163,7 @@ fn compare<N>(
         // The first sequences are one of each strategy.
         let run =
             Nodes::usual_sequences().source(&model, &options).draw(seed, seed % 3, Vec::new());
-        let naive = highwater::run::caught(|| judge(&run)).unwrap_or_else(|why| {
+        let naive = highwater_engine::run::caught(|| judge(&run)).unwrap_or_else(|why| {
             // The naive judge goes on after a violation, where a node may meet what it cannot handle.
             let is_violated = !run.verdict().failures.is_empty();
             assert!(sabotage != Sabotage::None && is_violated, "seed {seed}, {sabotage:?}: {why}");
@@ -241,9 +243,9 @@ fn sabotage_of_a_leaderless_register_is_judged_by_the_contract() {
 fn a_chain_is_clean_in_all_states_and_answers_all_requests() {
     let model = chain::model();
     let bounds = |text| Bounds::parse::<Nodes<chain::Link>>(text).unwrap();
-    let explored = highwater::explore::Exploration {
+    let explored = highwater_engine::explore::Exploration {
         bounds: bounds("deliver,restart,write=2,read=1,crash=1"),
-        ..highwater::explore::Exploration::of(&model)
+        ..highwater_engine::explore::Exploration::of(&model)
     };
     assert!(explored.run(|| true, |_| ()).is_clean());
     let (model, usual) = model.for_liveness().unwrap();

@@ -2,10 +2,11 @@
 
 use super::raft::{self, Replica};
 use super::reference::{Gossip, Peer};
-use highwater::model::{Checked, Operation, without};
+use highwater::model::{Checked, Operation};
 use highwater::run::Scenario;
-use highwater::search::SequenceOptions;
 use highwater::{nodes::*, prelude::*};
+use highwater_engine::model::without;
+use highwater_engine::search::SequenceOptions;
 use serde_json::{Value as Json, json};
 
 fn outcomes<N: Node>(model: &Nodes<N>, steps: &[Json]) -> (Cluster<N>, Vec<Outcome>) {
@@ -104,11 +105,11 @@ fn runs_survive_files_and_fuzz_inputs() {
 }
 
 #[test]
-fn mutations_of_whole_steps_reach_a_violation() {
+fn mutations_reach_a_violation() {
     let model = without(&raft::model(), "vote-for-recent-log").unwrap();
     let (codec, mut data, mut size) = (Nodes::<Replica>::usual_codec(), [0; 1 + 4 * 200], 0);
     let is_found = (0..100_000).any(|seed| {
-        size = mutate(&mut data, size, 1 + 4 * 200, seed);
+        size = model.mutate(&mut data, size, 1 + 4 * 200, seed);
         assert_eq!(size % 4, 1);
         !codec.decode(&model, &data[..size]).unwrap().verdict().is_clean()
     });

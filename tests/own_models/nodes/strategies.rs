@@ -1,12 +1,13 @@
 //! The strategies of a search: they obey options, give one result however the work is divided, and say what they tried.
 
 use super::raft::{self, Replica};
-use highwater::model::{Checked, Kind, Operation, without};
-use highwater::search::shrink::{Shrinker, Target};
-use highwater::search::{
+use highwater::model::{Checked, Kind, Operation};
+use highwater::{nodes::*, prelude::*};
+use highwater_engine::model::without;
+use highwater_engine::search::shrink::{Shrinker, Target};
+use highwater_engine::search::{
     Campaign, Results, Seen, SequenceOptions, Source, Stop, lineage_of, next_stop,
 };
-use highwater::{nodes::*, prelude::*};
 use own_models::courier;
 use own_models::examples::viewstamped;
 use std::collections::BTreeMap;

@@ -2,7 +2,7 @@
 
 extern crate self as highwater;
 
-use highwater_engine::{model, run, scenario, search};
+use highwater_engine::{model, run};
 use highwater_invariants as invariants;
 use highwater_isr_distributed as isr_distributed;
 use highwater_nodes as nodes;

@@ -1,7 +1,7 @@
 //! A search without shrinking, which is slow for real code.
 
 use highwater::model::Checked;
-use highwater::search::{Campaign, SequenceOptions, Stop};
+use highwater_engine::search::{Campaign, SequenceOptions, Stop};
 
 /// The names of the properties that the usual sequences violate.
 pub fn violated<M: Checked>(model: &M, sequences: u64) -> Vec<&'static str> {

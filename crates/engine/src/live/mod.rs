@@ -1,34 +1,7 @@
 //! Liveness: does something good eventually happen in every fair infinite run?
 //!
-//! A model declares liveness properties and fairness conditions ([`Liveness`]). [`StateGraph`] has all states and
-//! steps, and [`judge`] looks there for a *lasso*: a path to a cycle that is fair and violates a property. For models
-//! with too many states, [`hunt`] looks for lassos at random.
-//!
-//! ```
-//! use highwater::live::{Fairness, Liveness, Promise, always_eventually, weakly};
-//! use highwater::model::{Model, Outcome};
-//!
-//! /// A light with a switch.
-//! #[derive(Clone, Debug)]
-//! struct Light;
-//!
-//! impl Model for Light {
-//!     type State = bool;
-//!     type Operation = ();
-//!     type Answer = ();
-//!     fn initial(&self) -> impl IntoIterator<Item = bool> { [false] }
-//!     fn operations(&self, _: &bool) -> impl IntoIterator<Item = ()> { [()] }
-//!     fn apply(&self, is_on: &mut bool, (): &()) -> Outcome { *is_on = !*is_on; Outcome::Applied(()) }
-//! }
-//!
-//! impl Liveness for Light {
-//!     const PROMISES: &'static [Promise<Self>] = &[always_eventually("it-is-lit", |_, is_on| *is_on)];
-//!
-//!     fn fairness(&self) -> Vec<Fairness<Self>> {
-//!         vec![weakly("switch", |()| true)]
-//!     }
-//! }
-//! ```
+//! [`StateGraph`] has all states and steps, and [`judge`] looks there for a *lasso*: a path to a cycle that is fair and
+//! violates a property. For models with too many states, the module `random` looks for lassos at random.
 
 mod audited;
 mod equivalence;

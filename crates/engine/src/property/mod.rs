@@ -1,26 +1,4 @@
-//! Properties of a model, declared in a line each.
-//!
-//! ```
-//! use highwater::property::{Properties, Property, always, reachable};
-//! # use highwater::model::{Model, Outcome};
-//! # #[derive(Clone, Debug)]
-//! # struct Counter { limit: u8 }
-//! # impl Model for Counter {
-//! #     type State = u8;
-//! #     type Operation = ();
-//! #     type Answer = ();
-//! #     fn initial(&self) -> impl IntoIterator<Item = u8> { [0] }
-//! #     fn operations(&self, _: &u8) -> impl IntoIterator<Item = ()> { [()] }
-//! #     fn apply(&self, count: &mut u8, (): &()) -> Outcome { *count += 1; Outcome::Applied(()) }
-//! # }
-//!
-//! impl Properties for Counter {
-//!     const PROPERTIES: &'static [Property<Self>] = &[
-//!         always("within-the-limit", |model, count| *count <= model.limit),
-//!         reachable("the-limit", |model, count| *count == model.limit),
-//!     ];
-//! }
-//! ```
+//! Properties of a model, and their checks.
 
 mod ghost;
 mod monitor;

@@ -50,9 +50,8 @@ fn split(bytes: &[u8]) -> Records<1> {
     Records { settings: [*start], records, kinds: CODES as u32 }
 }
 
-/// Mutates whole steps of a fuzz input, for `libfuzzer_sys::fuzz_mutator!`. Returns the new size. It knows no model, so
-/// [`Nodes::mutate`] finds far more.
-pub fn mutate(data: &mut [u8], size: usize, max_size: usize, seed: u32) -> usize {
+/// Mutates whole steps of a fuzz input, without regard to the model. Returns the new size.
+fn mutate_blindly(data: &mut [u8], size: usize, max_size: usize, seed: u32) -> usize {
     let (header, run) = header::split(&data[..size]);
     let mutant = split(run).mutated(&mut Dice::new(seed.into(), 0));
     store(header.to_vec(), &mutant, data, max_size)
@@ -75,7 +74,7 @@ impl<N: Node> Nodes<N> {
     pub fn mutate(&self, data: &mut [u8], size: usize, max_size: usize, seed: u32) -> usize {
         let mut dice = Dice::new(seed.into(), 1);
         if dice.chance(1, BLIND_ONE_IN) {
-            return mutate(data, size, max_size, seed);
+            return mutate_blindly(data, size, max_size, seed);
         }
         let target = variant(self);
         let (mut model, mut run) =
