@@ -1,6 +1,7 @@
 //! Measures the states that partial-order reduction saves: `cargo bench -p highwater-benches --bench reduction`.
 
 #[path = "versus/two_phase_commit.rs"]
+#[allow(unreachable_pub, reason = "it is written as a user would write it")]
 mod two_phase_commit;
 
 use highwater_engine::explore::{Exploration, Reduction};

@@ -19,7 +19,7 @@ const TESTED_MIN: u64 = 1000;
 
 /// Fails with the shrunk run of the first violation, which it saves in `findings/`.
 #[track_caller]
-pub fn require_clean<M: Checked>(
+pub(crate) fn require_clean<M: Checked>(
     scenarios: &impl Strategy<Value = Scenario<M>>,
     invariants: Selection,
     cases: u32,
@@ -38,7 +38,7 @@ pub fn require_clean<M: Checked>(
 
 /// Returns a violation of `invariant`. Fails unless there is one, and its report blames the lack of `rule`.
 #[track_caller]
-pub fn require_violation<M: Checked>(
+pub(crate) fn require_violation<M: Checked>(
     scenarios: &impl Strategy<Value = Scenario<M>>,
     invariant: InvariantId,
     rule: &str,

@@ -8,7 +8,7 @@ use std::process::{Command, Output, Stdio};
 use std::time::{Duration, Instant};
 
 /// A program that visits all states of a subject.
-pub struct Program {
+pub(crate) struct Program {
     pub name: &'static str,
     pub threads: usize,
     command: (PathBuf, Vec<String>),
@@ -16,7 +16,7 @@ pub struct Program {
 
 /// The result of a run.
 #[derive(Clone, Copy)]
-pub struct Ran {
+pub(crate) struct Ran {
     pub seconds: f64,
     /// The peak memory.
     pub bytes: u64,
@@ -27,7 +27,7 @@ const GCC: [&str; 5] = ["-O3", "-march=native", "-mcx16", "-std=gnu11", "-w"];
 
 impl Program {
     /// Builds the programs of all available tools for a subject. Adds the tools' versions and options to `how`.
-    pub fn all(subject: &Subject, how: &mut BTreeMap<&'static str, String>) -> Vec<Self> {
+    pub(crate) fn all(subject: &Subject, how: &mut BTreeMap<&'static str, String>) -> Vec<Self> {
         let here = std::env::current_exe().expect("this program has a name");
         let own = |name, threads: usize| {
             let arguments = vec![name, subject.name].into_iter().map(str::to_owned);
@@ -62,7 +62,7 @@ impl Program {
     }
 
     /// Runs the program once.
-    pub fn run(&self, subject: &Subject) -> Ran {
+    pub(crate) fn run(&self, subject: &Subject) -> Ran {
         let mut command = Command::new(&self.command.0);
         // A file, because a full pipe would block the tool.
         let (said, out) = (room().join("out"), File::create(room().join("out")).expect("a file"));

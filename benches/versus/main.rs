@@ -13,6 +13,7 @@
 mod example;
 mod foreign;
 mod stateright;
+#[allow(unreachable_pub, reason = "it is written as a user would write it")]
 mod two_phase_commit;
 
 use foreign::{Program, Ran};

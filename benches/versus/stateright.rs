@@ -5,7 +5,7 @@ use stateright::{Checker, Model, Property};
 use std::collections::BTreeSet;
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub enum Rm {
+pub(crate) enum Rm {
     Working,
     Prepared,
     Committed,
@@ -13,14 +13,14 @@ pub enum Rm {
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-pub enum Message {
+pub(crate) enum Message {
     Prepared(usize),
     Commit,
     Abort,
 }
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub struct State {
+pub(crate) struct State {
     rms: Vec<Rm>,
     has_decided: bool,
     heard: Vec<bool>,
@@ -28,7 +28,7 @@ pub struct State {
 }
 
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub enum Action {
+pub(crate) enum Action {
     Prepare(usize),
     GiveUp(usize),
     Obey(usize, Message),
@@ -36,7 +36,7 @@ pub enum Action {
     Decide(Message),
 }
 
-pub struct TwoPhaseCommit(pub usize);
+pub(crate) struct TwoPhaseCommit(pub usize);
 
 impl Model for TwoPhaseCommit {
     type State = State;
@@ -93,7 +93,7 @@ impl Model for TwoPhaseCommit {
 }
 
 /// Visits all states with `threads` threads, and returns their number.
-pub fn count(managers: u8, threads: usize) -> u64 {
+pub(crate) fn count(managers: u8, threads: usize) -> u64 {
     let checker = TwoPhaseCommit(managers.into()).checker().threads(threads).spawn_bfs().join();
     assert!(checker.discoveries().is_empty(), "it is consistent");
     checker.unique_state_count() as u64

@@ -37,7 +37,7 @@ pub use property::{Findings, PROPERTIES_MAX, PropertyId, Selection, Violation};
 pub use vocabulary::{
     AckLevel, Belief, Entry, Event, Evidence, Fact, KeyId, LeaderEpoch, Log, MAX_NODE_IDS,
     MAX_NODES, Names, NodeId, NodeSet, Numbered, Observer, Offset, Packet, ReadLevel, Renaming,
-    Settled, Table, Unobserved, ValueId, View, WriteId, first_difference,
+    Settled, Table, ValueId, View, WriteId, first_difference,
 };
 
 /// The README's invariant, as a test.

@@ -7,14 +7,14 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 /// Time limit of a command, after which it is killed and has no exit code.
-pub const LIMIT: Duration = Duration::from_secs(600);
+pub(crate) const LIMIT: Duration = Duration::from_secs(600);
 
 /// Runs the commands of `list` in order, in one temporary folder. `command_of` turns the words of a line into a command.
 /// `> FILE` saves its output for later commands.
 ///
 /// # Panics
 /// An exit code differs, or a field is missing.
-pub fn check(list: &str, command_of: impl Fn(&[&str]) -> Command) {
+pub(crate) fn check(list: &str, command_of: impl Fn(&[&str]) -> Command) {
     let folder = tempfile::tempdir().unwrap();
     let mut missing = Vec::new();
     let mut runs = 0;

@@ -26,7 +26,7 @@ fn model(preset: Preset) -> KipModel {
 }
 
 /// Replays the findings of a search in this folder, and certifies each as shortest.
-pub fn findings_are_confirmed_and_shortest(folder: &Folder) {
+pub(super) fn findings_are_confirmed_and_shortest(folder: &Folder) {
     let files = files(folder.path("findings"));
     assert!(!files.is_empty());
     for file in &files {
@@ -129,7 +129,7 @@ fn every_rule_is_needed() {
 }
 
 /// Writes a scenario and reads it again.
-pub fn by_file<M: Checked>(model: &M, scenario: &Scenario<M>) -> ScenarioFile<M> {
+pub(super) fn by_file<M: Checked>(model: &M, scenario: &Scenario<M>) -> ScenarioFile<M> {
     let text = ScenarioFile::new(scenario.clone()).to_json();
     let again = ScenarioFile::parse(model, Path::new("walk.json"), text.as_bytes()).unwrap();
     assert_eq!(again.to_json(), text);
@@ -137,7 +137,7 @@ pub fn by_file<M: Checked>(model: &M, scenario: &Scenario<M>) -> ScenarioFile<M>
 }
 
 /// Shrinks the first violation of a random walk; the result still fails in the same way.
-pub fn shrinks<M: Checked>(model: &M) {
+pub(super) fn shrinks<M: Checked>(model: &M) {
     let source = Walk::new(model.clone(), 20..=40);
     let walks = (0..1_000_000).map(|index| source.draw(0, index, Vec::new()));
     let failing = walks.into_iter().find_map(|walk| {
@@ -174,7 +174,7 @@ fn shrunk_scenarios_are_minimal() {
 
 /// A walk that is written to a file and read again gives the same run. Steps that do not apply are refused, and never
 /// panic.
-pub fn survives_its_file<M: Checked>(scenario: &Scenario<M>, elsewhere: &impl Checked) {
+pub(super) fn survives_its_file<M: Checked>(scenario: &Scenario<M>, elsewhere: &impl Checked) {
     let again = by_file(&scenario.model, scenario).scenario;
     assert_eq!(again.operations, scenario.operations);
     let verdict = run(scenario, scenario.model.usual());

@@ -1,6 +1,7 @@
 //! Partial-order reduction: fewer states, the same verdict, and a shortest violation of the same length.
 
 #[path = "../../benches/versus/two_phase_commit.rs"]
+#[allow(unreachable_pub, reason = "it is written as a user would write it")]
 mod two_phase_commit;
 
 use highwater::invariants::{Renaming, Selection};

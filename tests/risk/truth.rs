@@ -4,14 +4,14 @@ use crate::risk::Folder;
 use highwater_engine::search::Dice;
 use std::collections::BTreeMap;
 
-pub const MINIMUM: &str = "min.insync.replicas";
-pub const UNCLEAN: &str = "unclean.leader.election.enable";
+pub(super) const MINIMUM: &str = "min.insync.replicas";
+pub(super) const UNCLEAN: &str = "unclean.leader.election.enable";
 
 /// Settings by name. A switch is 0 or 1.
-pub type Settings = BTreeMap<&'static str, usize>;
+pub(super) type Settings = BTreeMap<&'static str, usize>;
 
 /// The files that [`Cluster::describe`] writes besides `topics` and `kcat`. A name may stand for several files.
-pub const KINDS: [&str; 9] = [
+pub(super) const KINDS: [&str; 9] = [
     "producers",
     "endpoints",
     "features",
@@ -24,7 +24,7 @@ pub const KINDS: [&str; 9] = [
 ];
 
 #[derive(Clone, Debug)]
-pub struct Node {
+pub(super) struct Node {
     pub id: u32,
     pub rack: char,
     pub is_broker: bool,
@@ -37,7 +37,7 @@ pub struct Node {
 }
 
 #[derive(Clone, Debug)]
-pub struct Partition {
+pub(super) struct Partition {
     pub replicas: Vec<u32>,
     /// The leader comes first. Without one, it has only the last member, which is down.
     pub isr: Vec<u32>,
@@ -46,7 +46,7 @@ pub struct Partition {
 }
 
 #[derive(Clone, Debug)]
-pub struct Topic {
+pub(super) struct Topic {
     pub name: String,
     pub own: Settings,
     pub acks_all: bool,
@@ -54,7 +54,7 @@ pub struct Topic {
 }
 
 #[derive(Clone, Debug)]
-pub struct Cluster {
+pub(super) struct Cluster {
     pub version: &'static str,
     pub has_elr: bool,
     pub nodes: Vec<Node>,
@@ -80,7 +80,7 @@ fn line((key, value): (&str, usize)) -> String {
 
 impl Cluster {
     /// It may have a broker that is down, one that lags, an empty one, and a partition in mid-move.
-    pub fn draw(dice: &mut Dice) -> Self {
+    pub(super) fn draw(dice: &mut Dice) -> Self {
         let (count, racks) = (dice.pick(&[2, 3, 3, 4, 4, 5]), dice.pick(&[2, 3, 3]));
         let (is_combined, differs) = (count > 2 && dice.chance(1, 3), dice.chance(1, 4));
         let (common, dedicated) = (settings(dice, 2), settings(dice, 2));
@@ -144,7 +144,7 @@ impl Cluster {
     }
 
     /// The cluster gets the minimum of the active controller's file, and brokers lose theirs.
-    pub fn enable_elr(&mut self) {
+    pub(super) fn enable_elr(&mut self) {
         let inherited = self.active().file.get(MINIMUM).copied().unwrap_or(1);
         self.dynamic.entry(MINIMUM).or_insert(inherited);
         self.nodes.iter_mut().for_each(|node| _ = node.dynamic.remove(MINIMUM));
@@ -155,25 +155,25 @@ impl Cluster {
         self.voters().find(|it| it.is_up && !it.is_behind).unwrap()
     }
 
-    pub fn node(&self, id: u32) -> &Node {
+    pub(super) fn node(&self, id: u32) -> &Node {
         self.nodes.iter().find(|node| node.id == id).unwrap()
     }
 
-    pub fn brokers(&self) -> impl Iterator<Item = &Node> + Clone {
+    pub(super) fn brokers(&self) -> impl Iterator<Item = &Node> + Clone {
         self.nodes.iter().filter(|node| node.is_broker)
     }
 
-    pub fn voters(&self) -> impl Iterator<Item = &Node> + Clone {
+    pub(super) fn voters(&self) -> impl Iterator<Item = &Node> + Clone {
         self.nodes.iter().filter(|node| node.is_voter)
     }
 
     /// The value that a node reads for a topic with these settings of its own, if any is set.
-    pub fn value(&self, own: &Settings, node: &Node, key: &str) -> Option<usize> {
+    pub(super) fn value(&self, own: &Settings, node: &Node, key: &str) -> Option<usize> {
         [own, &node.dynamic, &self.dynamic, &node.file].iter().find_map(|it| it.get(key).copied())
     }
 
     /// The lowest and the highest minimum that a leader of the partition would demand.
-    pub fn minimums(&self, topic: &Topic, partition: &Partition) -> [usize; 2] {
+    pub(super) fn minimums(&self, topic: &Topic, partition: &Partition) -> [usize; 2] {
         let cap = if self.version == "3.6" { usize::MAX } else { partition.replicas.len() };
         let all =
             partition.replicas.iter().map(|&id| self.value(&topic.own, self.node(id), MINIMUM));
@@ -181,13 +181,13 @@ impl Cluster {
         [all.clone().min().unwrap(), all.max().unwrap()]
     }
 
-    pub fn elects_uncleanly(&self, topic: &Topic) -> bool {
+    pub(super) fn elects_uncleanly(&self, topic: &Topic) -> bool {
         self.version != "3.6"
             && self.voters().any(|it| self.value(&topic.own, it, UNCLEAN) == Some(1))
     }
 
     /// Whether writes succeed, and whether consumers get them, while these nodes are down too.
-    pub fn serves(&self, topic: &Topic, partition: &Partition, down: &[u32]) -> [bool; 2] {
+    pub(super) fn serves(&self, topic: &Topic, partition: &Partition, down: &[u32]) -> [bool; 2] {
         let members =
             partition.isr.iter().filter(|&&id| self.node(id).is_up && !down.contains(&id)).count();
         let has_enough = members >= self.minimums(topic, partition)[1];
@@ -195,12 +195,12 @@ impl Cluster {
         [writes, has_enough || writes && self.version == "3.6"]
     }
 
-    pub fn partitions(&self) -> impl Iterator<Item = (&Topic, &Partition)> + Clone {
+    pub(super) fn partitions(&self) -> impl Iterator<Item = (&Topic, &Partition)> + Clone {
         self.topics.iter().flat_map(|topic| topic.partitions.iter().map(move |it| (topic, it)))
     }
 
     /// Writes all descriptions, and returns the arguments for those of these kinds.
-    pub fn describe(&self, folder: &Folder) -> impl Fn(&[&str]) -> String + use<> {
+    pub(super) fn describe(&self, folder: &Folder) -> impl Fn(&[&str]) -> String + use<> {
         let mut files = vec![
             ("topics".to_owned(), self.topics.iter().map(|it| self.topic_lines(it)).collect()),
             ("kcat".into(), self.kcat()),

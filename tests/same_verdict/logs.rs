@@ -9,18 +9,18 @@ use std::collections::BTreeSet;
 use std::fmt;
 
 /// The other writers, and their events.
-pub const CLIENT: (&str, &[&str]) = ("client", &["write", "refuse", "ack", "read"]);
-pub const CONTROLLER: (&str, &[&str]) = ("controller", &["elect", "isr"]);
-pub const HARNESS: (&str, &[&str]) = ("harness", &["crash", "restart"]);
+pub(super) const CLIENT: (&str, &[&str]) = ("client", &["write", "refuse", "ack", "read"]);
+pub(super) const CONTROLLER: (&str, &[&str]) = ("controller", &["elect", "isr"]);
+pub(super) const HARNESS: (&str, &[&str]) = ("harness", &["crash", "restart"]);
 
 #[derive(Clone)]
-pub struct Logs {
+pub(super) struct Logs {
     pub header: Json,
     pub files: Vec<File>,
 }
 
 #[derive(Clone)]
-pub struct File {
+pub(super) struct File {
     pub name: String,
     pub lines: Vec<Json>,
     /// The beginning of a further line.
@@ -28,21 +28,21 @@ pub struct File {
 }
 
 impl File {
-    pub fn new(name: impl fmt::Display, lines: impl IntoIterator<Item = Json>) -> Self {
+    pub(super) fn new(name: impl fmt::Display, lines: impl IntoIterator<Item = Json>) -> Self {
         Self { name: name.to_string(), lines: lines.into_iter().collect(), torn: String::new() }
     }
 }
 
-pub fn is(line: &Json, events: &[&str]) -> bool {
+pub(super) fn is(line: &Json, events: &[&str]) -> bool {
     events.iter().any(|it| line["event"] == *it)
 }
 
 impl Logs {
-    pub fn in_one_file(run: &Run, tells_steps: bool) -> Self {
+    pub(super) fn in_one_file(run: &Run, tells_steps: bool) -> Self {
         Self::of(run, [None], tells_steps)
     }
 
-    pub fn by_node(run: &Run, tells_steps: bool) -> Self {
+    pub(super) fn by_node(run: &Run, tells_steps: bool) -> Self {
         Self::of(run, (1..=NODES).map(Some), tells_steps)
     }
 
@@ -66,18 +66,18 @@ impl Logs {
     }
 
     /// Adds the file of another writer, who has seen all its events.
-    pub fn add(&mut self, run: &Run, (name, events): (&str, &[&str])) {
+    pub(super) fn add(&mut self, run: &Run, (name, events): (&str, &[&str])) {
         let lines = run.steps.iter().flat_map(|it| &it.lines);
         self.files.push(File::new(name, lines.filter(|it| is(it, events)).cloned()));
     }
 
-    pub fn omit(&mut self, events: &[&str]) {
+    pub(super) fn omit(&mut self, events: &[&str]) {
         for file in &mut self.files {
             file.lines.retain(|it| !is(it, events));
         }
     }
 
-    pub fn lines(&self) -> impl Iterator<Item = &Json> {
+    pub(super) fn lines(&self) -> impl Iterator<Item = &Json> {
         self.files.iter().flat_map(|it| &it.lines)
     }
 
@@ -86,7 +86,7 @@ impl Logs {
         lines.map(|it| format!("{it}\n")).chain([file.torn.clone()]).collect()
     }
 
-    pub fn report(&self) -> TraceReport {
+    pub(super) fn report(&self) -> TraceReport {
         let folder = Folder::new();
         let files = self
             .files
@@ -96,7 +96,7 @@ impl Logs {
     }
 
     /// The verdict, and the violated invariants.
-    pub fn result(&self) -> (&'static str, BTreeSet<&'static str>) {
+    pub(super) fn result(&self) -> (&'static str, BTreeSet<&'static str>) {
         let report = self.report();
         (report.verdict(), report.violations.iter().filter_map(|it| it.property).collect())
     }

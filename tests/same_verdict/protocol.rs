@@ -5,11 +5,11 @@ use serde::Serialize;
 use serde_json::{Value as Json, json};
 use std::collections::{BTreeMap, BTreeSet};
 
-pub const NODES: usize = 3;
+pub(super) const NODES: usize = 3;
 
 /// The invariant that a run breaks.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub enum Bug {
+pub(super) enum Bug {
     HwFalls,
     UncleanElection,
     ObeysOldLeader,
@@ -27,7 +27,7 @@ pub enum Bug {
 
 /// Changes that must not alter a verdict.
 #[derive(Clone, Copy, Debug, Default)]
-pub struct Changes {
+pub(super) struct Changes {
     /// The answer comes from the node so many places after the leader.
     pub relay: usize,
     /// It comes so many steps later.
@@ -45,7 +45,7 @@ pub struct Changes {
 
 /// A node's view, with the fields of the node protocol. Nodes and values count from 1.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default, Serialize)]
-pub struct Shown {
+pub(super) struct Shown {
     pub epoch: u32,
     pub entries: Vec<(u32, usize)>,
     pub committed: usize,
@@ -56,7 +56,7 @@ pub struct Shown {
 
 /// A step of one node, in the terms of each input.
 #[derive(Clone, Debug, Serialize)]
-pub struct Step {
+pub(super) struct Step {
     pub node: usize,
     /// The operation of a scenario; `null` for the first start.
     pub operation: Json,
@@ -79,7 +79,7 @@ struct Replica {
     removed: Option<usize>,
 }
 
-pub struct Run {
+pub(super) struct Run {
     pub steps: Vec<Step>,
     pub minimum: usize,
     pub changes: Changes,
@@ -99,7 +99,7 @@ pub struct Run {
 }
 
 impl Run {
-    pub fn new(seed: u64, bug: Option<Bug>, changes: Changes) -> Self {
+    pub(super) fn new(seed: u64, bug: Option<Bug>, changes: Changes) -> Self {
         let mut dice = Dice::new(seed, 0);
         let replica =
             Replica { epoch: changes.first_epoch, isr: (0..NODES).collect(), ..Replica::default() };
@@ -131,7 +131,7 @@ impl Run {
         run
     }
 
-    pub const fn name(&self, node: usize) -> usize {
+    pub(super) const fn name(&self, node: usize) -> usize {
         (node + self.changes.rotation) % NODES + 1
     }
 

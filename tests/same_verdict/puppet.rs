@@ -10,12 +10,12 @@ use std::fmt;
 
 /// The steps of all nodes, without crashes.
 #[derive(Clone, Debug)]
-pub struct Script(pub Vec<Step>);
+pub(super) struct Script(pub Vec<Step>);
 
 impl Declared for Script {}
 
 #[derive(Clone, PartialEq, Eq, Hash)]
-pub struct Sync {
+pub(super) struct Sync {
     number: usize,
     epoch: usize,
 }
@@ -27,12 +27,12 @@ impl fmt::Debug for Sync {
 }
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
-pub struct Puppet {
+pub(super) struct Puppet {
     played: usize,
     shown: Shown,
 }
 
-pub fn model(script: Script) -> Nodes<Puppet> {
+pub(super) fn model(script: Script) -> Nodes<Puppet> {
     Nodes::new(NODES, script)
         .with_leader_writes()
         .with_reads_at(Level::Local)

@@ -5,7 +5,7 @@ use highwater_base::dice::Dice;
 use serde_json::{Value as Json, json};
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub enum Omission {
+pub(super) enum Omission {
     File,
     WriteOfAppend,
     ValueOfRead,
@@ -16,7 +16,7 @@ pub enum Omission {
 }
 
 impl Omission {
-    pub const ALL: [Self; 7] = [
+    pub(super) const ALL: [Self; 7] = [
         Self::File,
         Self::WriteOfAppend,
         Self::ValueOfRead,
@@ -27,7 +27,7 @@ impl Omission {
     ];
 
     /// Applies this to one file, or to all; there to each line, or to some.
-    pub fn apply(self, logs: &mut Logs, dice: &mut Dice) {
+    pub(super) fn apply(self, logs: &mut Logs, dice: &mut Dice) {
         let chosen = dice.below(logs.files.len() as u32) as usize;
         if self == Self::File && logs.files.len() > 2 {
             logs.files.remove(chosen);
@@ -80,7 +80,7 @@ fn kill(file: &mut File) {
 }
 
 #[derive(Clone, Copy, Debug)]
-pub enum Noise {
+pub(super) enum Noise {
     Blanks,
     OtherKeys,
     RepeatedState,
@@ -90,7 +90,7 @@ pub enum Noise {
 }
 
 impl Noise {
-    pub const ALL: [Self; 6] = [
+    pub(super) const ALL: [Self; 6] = [
         Self::Blanks,
         Self::OtherKeys,
         Self::RepeatedState,
@@ -99,7 +99,7 @@ impl Noise {
         Self::BothSides,
     ];
 
-    pub fn apply(self, logs: &mut Logs, dice: &mut Dice) {
+    pub(super) fn apply(self, logs: &mut Logs, dice: &mut Dice) {
         for file in &mut logs.files {
             let lines = std::mem::take(&mut file.lines);
             file.lines = match self {
@@ -138,7 +138,7 @@ fn by_both_sides(line: Json) -> Vec<Json> {
 }
 
 /// The nodes log digests, and the clients log values.
-pub fn digest_records(logs: &mut Logs) {
+pub(super) fn digest_records(logs: &mut Logs) {
     for line in logs.files.iter_mut().flat_map(|it| &mut it.lines).filter(|it| is(it, &["append"]))
     {
         line["value"] = (line["value"].as_u64().unwrap() * 31).into();
@@ -187,7 +187,7 @@ fn repeated(lines: Vec<Json>, dice: &mut Dice) -> Vec<Json> {
 }
 
 /// Logs the answers that directly follow a commit before its `hw` line.
-pub fn answer_first(logs: &mut Logs) {
+pub(super) fn answer_first(logs: &mut Logs) {
     for File { lines, .. } in &mut logs.files {
         for index in 1..lines.len() {
             if is(&lines[index - 1], &["hw"]) && is(&lines[index], &["ack"]) {

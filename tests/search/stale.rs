@@ -10,7 +10,7 @@ use highwater_engine::model::rules_off;
 use std::path::{Path, PathBuf};
 
 /// A scenario that does not end as it expects.
-pub struct Stale {
+pub(super) struct Stale {
     file: PathBuf,
     difference: String,
     /// The options of a search for a run that can take its place.
@@ -19,7 +19,11 @@ pub struct Stale {
 
 impl Stale {
     /// `None` if the scenario ends as it expects. `usual` is its model without any options.
-    pub fn of<M: Checked>(file: &Path, content: &ScenarioFile<M>, usual: &M) -> Option<Self> {
+    pub(super) fn of<M: Checked>(
+        file: &Path,
+        content: &ScenarioFile<M>,
+        usual: &M,
+    ) -> Option<Self> {
         let Some(expected) = content.expectation else {
             panic!("{} expects nothing", file.display())
         };
@@ -72,7 +76,7 @@ fn search_for<M: Checked>(content: &ScenarioFile<M>, usual: &M) -> Option<Vec<St
 
 /// Fails with a list of all stale scenarios. With `HIGHWATER_UPDATE`, it first tries to find them again.
 #[track_caller]
-pub fn require_none(mut stale: Vec<Stale>) {
+pub(super) fn require_none(mut stale: Vec<Stale>) {
     if std::env::var_os("HIGHWATER_UPDATE").is_some() {
         stale.retain(|it| !it.find_again());
         for one in &mut stale {

@@ -30,10 +30,11 @@ mod text;
 mod topics;
 
 pub use batch::{Batch, HEADER_BYTES};
-pub use finding::{FileOffset, Finding, Kind};
-pub use folder::{Folder, NotAFolder, PartitionName};
-pub use metadata::{Life, Moment, RECORD_TYPES, RecordType};
-pub use report::{PartitionReport, ReplicaReport, Report};
+pub use finding::{Finding, Kind};
+pub use folder::Folder;
+pub(crate) use folder::PartitionName;
+pub use metadata::{Life, Moment, RECORD_TYPES};
+pub use report::Report;
 
 use highwater_base::parallel;
 use highwater_base::sort;

@@ -47,7 +47,7 @@ pub struct ReplicaReport {
 }
 
 /// Maximum number of findings of one kind that are listed for a replica; the others are only counted.
-pub const FINDINGS_MAX: u64 = 5;
+pub(crate) const FINDINGS_MAX: u64 = 5;
 
 /// The result for one partition.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]

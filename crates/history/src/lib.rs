@@ -48,10 +48,10 @@ pub use check::{Answer, Question, account_objects, ask, check, read, value};
 pub use error::HistoryError;
 pub use highwater_base::account::Account;
 pub use keys::Keys;
-pub use log_report::{AccountedLogs, Logs, Wrong, WrongLog};
+pub use log_report::{AccountedLogs, Logs, Wrong};
 pub use object::Model;
 pub use operation::Operation;
-pub use report::{KeyReport, Report};
+pub use report::Report;
 pub use sends::{account_logs, ask_logs, check_logs};
 pub use transactions::{
     Anomaly, Found, Isolated, Isolation, account_transactions, ask_transactions,

@@ -6,7 +6,7 @@ pub(super) struct Order(u32);
 
 impl Order {
     /// The order without operations.
-    pub const EMPTY: Self = Self(u32::MAX);
+    pub(crate) const EMPTY: Self = Self(u32::MAX);
 }
 
 /// All tried orders, if they are recorded.
@@ -18,12 +18,12 @@ pub(super) struct Orders {
 }
 
 impl Orders {
-    pub fn kept(are_kept: bool) -> Self {
+    pub(crate) fn kept(are_kept: bool) -> Self {
         Self { steps: Vec::new(), are_kept }
     }
 
     /// Appends the operation with this index to an order.
-    pub fn then(&mut self, before: Order, place: usize) -> Order {
+    pub(crate) fn then(&mut self, before: Order, place: usize) -> Order {
         if !self.are_kept {
             return Order::EMPTY;
         }
@@ -35,7 +35,7 @@ impl Orders {
     }
 
     /// The indices of all operations in an order.
-    pub fn spelled(&self, order: Order) -> Vec<usize> {
+    pub(crate) fn spelled(&self, order: Order) -> Vec<usize> {
         let step = |order: Order| self.steps.get(order.0 as usize);
         let steps = std::iter::successors(step(order), |(before, _)| step(*before));
         let mut places: Vec<_> = steps.map(|(_, place)| *place).collect();

@@ -9,9 +9,9 @@ use std::process::Command;
 use std::{fs, io};
 
 /// The files of a Java program, each with its name.
-pub type Sources<'s> = &'s [(&'s str, &'s str)];
+pub(crate) type Sources<'s> = &'s [(&'s str, &'s str)];
 
-pub const DRIVER: Sources<'_> = &[
+pub(crate) const DRIVER: Sources<'_> = &[
     ("Answer.java", include_str!("../java/Answer.java")),
     ("Archive.java", include_str!("../java/Archive.java")),
     ("Batches.java", include_str!("../java/Batches.java")),
@@ -56,7 +56,7 @@ fn name(jdk: &Jdk, program: Sources<'_>, jars: &[PathBuf]) -> io::Result<String>
 
 /// The folder with the compiled driver: in the cache, or in `folder` if the cache cannot be written. Compiles it if it
 /// is missing.
-pub fn driver(
+pub(crate) fn driver(
     jdk: &Jdk,
     program: Sources<'_>,
     kafka: &Path,
@@ -128,7 +128,7 @@ fn compile(
 }
 
 /// Options for a program that runs for about a minute, and whose standard output contains only its answers.
-pub const OPTIONS: [&str; 7] = [
+pub(crate) const OPTIONS: [&str; 7] = [
     "-XX:TieredStopAtLevel=1",
     "-XX:+UseSerialGC",
     "-XX:-UsePerfData",
@@ -139,7 +139,7 @@ pub const OPTIONS: [&str; 7] = [
 ];
 
 /// Arguments of Java. The first run writes an archive of classes, which makes later runs start faster.
-pub fn arguments(archive: &Path) -> Vec<OsString> {
+pub(crate) fn arguments(archive: &Path) -> Vec<OsString> {
     let with = |option: &str| {
         let mut option = OsString::from(option);
         option.push(archive);

@@ -6,13 +6,13 @@ use std::path::{Path, PathBuf};
 
 /// The paths of `java` and `javac`.
 #[derive(Debug)]
-pub struct Jdk {
+pub(crate) struct Jdk {
     pub java: PathBuf,
     pub javac: PathBuf,
 }
 
 /// Searches `JAVA_HOME`, then `PATH`.
-pub fn find() -> Result<Jdk, Error> {
+pub(crate) fn find() -> Result<Jdk, Error> {
     find_in(std::env::var_os("JAVA_HOME").as_deref(), std::env::var_os("PATH").as_deref())
 }
 
@@ -35,7 +35,7 @@ fn find_in(home: Option<&OsStr>, path: Option<&OsStr>) -> Result<Jdk, Error> {
 }
 
 /// Formats a class path for `-cp`.
-pub fn class_path<'p>(entries: impl Iterator<Item = &'p OsStr>) -> OsString {
+pub(crate) fn class_path<'p>(entries: impl Iterator<Item = &'p OsStr>) -> OsString {
     let separator = if cfg!(windows) { ";" } else { ":" };
     entries.collect::<Vec<_>>().join(OsStr::new(separator))
 }

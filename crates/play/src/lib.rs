@@ -26,4 +26,4 @@ pub use options::PlayOptions;
 pub use report::{Played, Stage, Verdict};
 #[doc(hidden)]
 pub use run::play_with_account;
-pub use run::{Request, play, play_in};
+pub use run::{Request, play};

@@ -46,7 +46,7 @@ pub fn play(request: Request<'_>) -> Result<Played, DriverError> {
 ///
 /// # Errors
 /// As [`play`].
-pub fn play_in(options: &PlayOptions, request: Request<'_>) -> Result<Played, DriverError> {
+pub(crate) fn play_in(options: &PlayOptions, request: Request<'_>) -> Result<Played, DriverError> {
     play_with_account(options, request).map(|(played, _)| played)
 }
 

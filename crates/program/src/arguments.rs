@@ -55,7 +55,7 @@ pub(crate) enum Source {
 impl Source {
     /// The beginning of the commands that are suggested in the terminal. If the placeholder works there, it is used, so
     /// that a public log of CI need not show the command.
-    pub fn typed(&self) -> String {
+    pub(crate) fn typed(&self) -> String {
         match self {
             Self::Program(line) if std::env::var_os(PLACEHOLDER).as_ref() != Some(line) => {
                 format!("highwater --program {}", shell_quoted(&line.to_string_lossy()))
@@ -65,7 +65,7 @@ impl Source {
     }
 
     /// The same for files. A command of the shell may contain a password.
-    pub fn published(&self) -> String {
+    pub(crate) fn published(&self) -> String {
         match self {
             Self::Program(_) => format!("highwater --program \"${PLACEHOLDER}\""),
             Self::Kafka(folder) => {
@@ -74,7 +74,7 @@ impl Source {
         }
     }
 
-    pub fn command(&self, scratch: &Path) -> Result<Command, String> {
+    pub(crate) fn command(&self, scratch: &Path) -> Result<Command, String> {
         match self {
             Self::Kafka(folder) => highwater_kafka_driver::nodes(folder, scratch),
             Self::Program(line) => {
@@ -101,7 +101,7 @@ pub(crate) struct Invocation {
 
 impl Invocation {
     /// `None` if the command line is for the built-in models.
-    pub fn parse(all: Vec<OsString>) -> Result<Option<Self>, String> {
+    pub(crate) fn parse(all: Vec<OsString>) -> Result<Option<Self>, String> {
         let (mut words, mut arguments, mut sources) =
             (all.into_iter().peekable(), Vec::new(), Vec::new());
         while let Some(word) = words.next_if(|it| it != "--") {

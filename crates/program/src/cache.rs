@@ -24,7 +24,7 @@ struct Shard {
 
 impl Cache {
     /// A cached answer, and whether to ask again as a check of determinism. Such checks get rarer over time.
-    pub fn get(&self, key: u128) -> Option<(Arc<Reply>, bool)> {
+    pub(crate) fn get(&self, key: u128) -> Option<(Arc<Reply>, bool)> {
         let mut shard = lock(&self.0[key as usize % SHARDS]);
         let young = shard.young.get(&key).cloned();
         let reply = young.or_else(|| shard.old.remove(&key).inspect(|it| shard.insert(key, it)))?;
@@ -33,12 +33,12 @@ impl Cache {
     }
 
     /// A cached answer, without counting its use.
-    pub fn get_quietly(&self, key: u128) -> Option<Arc<Reply>> {
+    pub(crate) fn get_quietly(&self, key: u128) -> Option<Arc<Reply>> {
         let shard = lock(&self.0[key as usize % SHARDS]);
         shard.young.get(&key).or_else(|| shard.old.get(&key)).cloned()
     }
 
-    pub fn insert(&self, key: u128, reply: &Arc<Reply>) {
+    pub(crate) fn insert(&self, key: u128, reply: &Arc<Reply>) {
         lock(&self.0[key as usize % SHARDS]).insert(key, reply);
     }
 }

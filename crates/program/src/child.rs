@@ -57,7 +57,7 @@ struct Watched {
 
 impl Child {
     /// Starts a process, and reads its answer to `hello`.
-    pub fn start(source: &Source) -> Result<Self, String> {
+    pub(crate) fn start(source: &Source) -> Result<Self, String> {
         // Nodes that use real files sync them thousands of times a second.
         let scratch = tempfile::TempDir::with_prefix_in("highwater-", "/dev/shm")
             .or_else(|_| tempfile::TempDir::with_prefix("highwater-"))
@@ -88,7 +88,7 @@ impl Child {
     }
 
     /// Closes the input of each, and gives them all a moment before their groups are killed.
-    pub fn close_all(children: impl Iterator<Item = Self>) {
+    pub(crate) fn close_all(children: impl Iterator<Item = Self>) {
         let mut closed = Vec::new();
         for Self { input, mut output, watched, listener, scratch, .. } in children {
             drop(input);
@@ -115,13 +115,13 @@ impl Child {
     }
 
     /// Writes to the program. A write error is reported by the next [`Child::receive`].
-    pub fn send(&mut self, lines: &str) {
+    pub(crate) fn send(&mut self, lines: &str) {
         lock(&self.watched).waiting = Some(0);
         let _ = self.input.write_all(lines.as_bytes());
     }
 
     /// Reads the next answer into `line`.
-    pub fn receive(&mut self) -> Result<(), Silence> {
+    pub(crate) fn receive(&mut self) -> Result<(), Silence> {
         let mut bytes = std::mem::take(&mut self.line).into_bytes();
         bytes.clear();
         lock(&self.watched).waiting = Some(0);
@@ -161,7 +161,7 @@ impl Child {
     }
 
     /// Parses the last answer. `step` is the request, for error messages.
-    pub fn parse<T: DeserializeOwned>(&self, step: &str) -> Result<T, String> {
+    pub(crate) fn parse<T: DeserializeOwned>(&self, step: &str) -> Result<T, String> {
         if !self.line.trim_start().starts_with('{') {
             return Err(self.complaint(
                 step,
@@ -182,7 +182,7 @@ impl Child {
     }
 
     /// Describes what is wrong with its last answer, at byte `place`.
-    pub fn complaint(&self, step: &str, why: &str, place: usize) -> String {
+    pub(crate) fn complaint(&self, step: &str, why: &str, place: usize) -> String {
         // Standard error may not have been read to its end yet.
         sleep(Duration::from_millis(100));
         let (step, answer) = (excerpt(step, 0), excerpt(&self.line, place));

@@ -18,7 +18,7 @@ pub(crate) struct Config {
 }
 
 impl Config {
-    pub fn usual() -> Self {
+    pub(crate) fn usual() -> Self {
         let hello = &program().hello;
         let rules = hello.rules.iter().map(|it| (it.name.0, Json::from(!it.off)));
         let values: Json =
@@ -27,11 +27,11 @@ impl Config {
     }
 
     /// The values, serialized for the program.
-    pub fn json(&self) -> &Opaque {
+    pub(crate) fn json(&self) -> &Opaque {
         self.json.get_or_init(|| Opaque::new(&self.values.to_string()))
     }
 
-    pub fn get(&self, name: &str) -> &Json {
+    pub(crate) fn get(&self, name: &str) -> &Json {
         &self.values[name]
     }
 

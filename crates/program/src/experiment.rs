@@ -12,7 +12,7 @@ pub(crate) struct Experiment {
 }
 
 impl Experiment {
-    pub fn in_progress(scratch: &Path) -> Option<Self> {
+    pub(crate) fn in_progress(scratch: &Path) -> Option<Self> {
         let file = scratch.join("highwater-experiment");
         let bytes = std::fs::read(&file).ok()?;
         let error = String::from_utf8_lossy(&bytes).lines().next()?.to_owned();
@@ -21,7 +21,7 @@ impl Experiment {
     }
 
     /// Its time limit, given that of an answer, which may need many experiments.
-    pub fn seconds_max(of_answer: u64) -> u64 {
+    pub(crate) fn seconds_max(of_answer: u64) -> u64 {
         (of_answer / 6).max(10)
     }
 }

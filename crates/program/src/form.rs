@@ -18,7 +18,7 @@ pub(crate) enum Form {
 
 impl Form {
     /// A node that is rebuilt from its state may behave differently, so instances are used wherever they can be.
-    pub fn of(hello: &Hello, arguments: &[OsString]) -> Self {
+    pub(crate) fn of(hello: &Hello, arguments: &[OsString]) -> Self {
         let certifies = arguments.iter().any(|it| it.to_string_lossy().starts_with("--certify"));
         match arguments[1].to_str().unwrap_or_default() {
             _ if !hello.reports_state => Self::Instance,
@@ -29,7 +29,7 @@ impl Form {
         }
     }
 
-    pub const fn has_instance(self) -> bool {
+    pub(crate) const fn has_instance(self) -> bool {
         matches!(self, Self::Instance | Self::InstanceWithState)
     }
 }

@@ -83,7 +83,7 @@ pub(crate) struct Hello {
 }
 
 impl Hello {
-    pub fn claims(&self) -> &[Claim] {
+    pub(crate) fn claims(&self) -> &[Claim] {
         self.claims.as_deref().unwrap_or_default()
     }
 }
@@ -147,7 +147,7 @@ pub(crate) struct Setting {
 
 impl Setting {
     /// Whether this is its default, or one of its values.
-    pub fn declares(&self, value: &Json) -> bool {
+    pub(crate) fn declares(&self, value: &Json) -> bool {
         let known = self.known.get_or_init(|| self.values.iter().cloned().collect());
         *value == self.default || known.contains(value)
     }
@@ -185,7 +185,7 @@ pub(crate) enum Claim {
 
 impl Claim {
     /// Whether it includes the invariants of a log.
-    pub const fn checks_logs(self) -> bool {
+    pub(crate) const fn checks_logs(self) -> bool {
         use Claim::{
             CatchingUpWithoutWrites, Clients, Corruption, Linearizable, TornWrites, WithoutReads,
         };

@@ -24,11 +24,11 @@ pub(crate) struct Host {
 }
 
 impl Host {
-    pub fn new(child: Child) -> Box<Self> {
+    pub(crate) fn new(child: Child) -> Box<Self> {
         Box::new(Self { child, instances: VecDeque::new(), started: 0 })
     }
 
-    pub fn ask(&mut self, question: Question<'_>) -> Result<Reply, Silence> {
+    pub(crate) fn ask(&mut self, question: Question<'_>) -> Result<Reply, Silence> {
         let Question { key, step, has_instance, before, flaw } = question;
         let mut lines = String::with_capacity(512);
         if has_instance {

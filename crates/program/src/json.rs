@@ -18,11 +18,11 @@ pub(crate) struct Opaque {
 }
 
 impl Opaque {
-    pub fn new(text: &str) -> Self {
+    pub(crate) fn new(text: &str) -> Self {
         Self { digest: xxh3_128(text.as_bytes()), text: text.into() }
     }
 
-    pub fn or_null(it: Option<&Self>) -> &str {
+    pub(crate) fn or_null(it: Option<&Self>) -> &str {
         it.map_or("null", |it| &it.text)
     }
 }

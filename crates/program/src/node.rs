@@ -149,12 +149,12 @@ impl fmt::Debug for Remote {
 
 impl Remote {
     /// Whether a view has had a log that no claim checks.
-    pub fn has_unchecked_logs() -> bool {
+    pub(crate) fn has_unchecked_logs() -> bool {
         WARNED.is_completed()
     }
 
     /// The coverage features of a node's last step.
-    pub fn features(node: &dyn std::any::Any) -> &[u64] {
+    pub(crate) fn features(node: &dyn std::any::Any) -> &[u64] {
         node.downcast_ref::<Self>()
             .and_then(|it| it.featured.as_ref())
             .map_or(&[], |it| &it.features)

@@ -91,7 +91,7 @@ pub(crate) fn program() -> &'static Program {
 }
 
 impl Program {
-    pub fn start(source: Source, arguments: &[OsString]) -> Result<&'static Self, String> {
+    pub(crate) fn start(source: Source, arguments: &[OsString]) -> Result<&'static Self, String> {
         let child = Child::start(&source)?;
         let hello: Hello = child.parse("hello")?;
         if hello.protocol != PROTOCOL {
@@ -121,7 +121,7 @@ impl Program {
     }
 
     /// What the processes have noticed about the code, as a line for each heading.
-    pub fn notes(&self) -> Result<Vec<String>, String> {
+    pub(crate) fn notes(&self) -> Result<Vec<String>, String> {
         let mut all = Notes::new();
         for (_, host) in lock(&self.idle).iter_mut().filter(|_| self.hello.notes) {
             host.child.send("{\"op\":\"notes\"}\n");
@@ -150,7 +150,7 @@ impl Program {
     }
 
     /// Ends all processes. Returns the limit that a step has exceeded, if one has.
-    pub fn stop(&self) -> Option<&String> {
+    pub(crate) fn stop(&self) -> Option<&String> {
         Child::close_all(lock(&self.idle).drain(..).map(|(_, host)| host.child));
         self.limit.get()
     }
@@ -159,7 +159,7 @@ impl Program {
     ///
     /// # Panics
     /// If the node fails in it.
-    pub fn step(&self, question: Question<'_>) -> Arc<Reply> {
+    pub(crate) fn step(&self, question: Question<'_>) -> Arc<Reply> {
         let reply = self.answer(question);
         if let Some(why) = &reply.error {
             fail(Exit::BadInput, why);
@@ -184,7 +184,7 @@ impl Program {
 
     /// For a sample of paths, lets the program compare a step from a state with the same step of an instance that has
     /// had the earlier ones. `path` is a digest of them all. A difference is a failure.
-    pub fn compare(&self, question: Question<'_>, path: u128, reorders: bool) {
+    pub(crate) fn compare(&self, question: Question<'_>, path: u128, reorders: bool) {
         let is_new = self.cache.get_quietly(question.key).is_none();
         // Comparing is slow, so the sample thins out as the exploration grows.
         let one_in = (self.compared.load(Relaxed) / 2048 + 1).pow(2) << if is_new { 0 } else { 4 };
@@ -211,7 +211,7 @@ impl Program {
     }
 
     /// The same for the steps that make a [variant](crate::variants), and one more.
-    pub fn compare_variant(
+    pub(crate) fn compare_variant(
         &self,
         steps: impl Iterator<Item = impl Display>,
         reorders: bool,
@@ -231,7 +231,7 @@ impl Program {
         format!(r#""op":"compare","steps":[{}]{order}"#, steps.join(","))
     }
 
-    pub fn answer(&self, question: Question<'_>) -> Arc<Reply> {
+    pub(crate) fn answer(&self, question: Question<'_>) -> Arc<Reply> {
         let Some((reply, is_sampled)) = self.cache.get(question.key) else {
             return self.first_answer(question);
         };
@@ -278,7 +278,7 @@ impl Program {
     }
 
     /// The field of an answer on which no later step depends. It may differ, as by a random id for a logger.
-    pub fn shown_field(&self) -> Option<&'static str> {
+    pub(crate) fn shown_field(&self) -> Option<&'static str> {
         self.form.has_instance().then_some("state")
     }
 

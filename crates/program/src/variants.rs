@@ -53,7 +53,7 @@ struct Graph {
 
 impl Variants {
     /// Notes a step with this key, and makes the comparisons that are due. A difference ends this process.
-    pub fn add(&self, key: u128, edge: impl FnOnce() -> Edge) {
+    pub(crate) fn add(&self, key: u128, edge: impl FnOnce() -> Edge) {
         let mut graph = lock(&self.0);
         if graph.has_failed {
             drop(graph);
@@ -89,7 +89,7 @@ impl Variants {
         }
     }
 
-    pub fn is_incomplete(&self) -> bool {
+    pub(crate) fn is_incomplete(&self) -> bool {
         lock(&self.0).is_incomplete
     }
 }

@@ -16,7 +16,7 @@ pub(crate) struct Captions {
 }
 
 impl Captions {
-    pub fn of<M: Checked>(
+    pub(crate) fn of<M: Checked>(
         model: &M,
         configuration: &[(String, String)],
         first: Option<&Failure>,

@@ -31,17 +31,17 @@ pub(super) enum Delay {
 }
 
 impl Delivery {
-    pub const fn is_late(&self) -> bool {
+    pub(crate) const fn is_late(&self) -> bool {
         self.is_copy || self.delay.is_some()
     }
 
     /// When it was sent, as in `in step 3`.
-    pub fn origin_in_words(&self) -> String {
+    pub(crate) fn origin_in_words(&self) -> String {
         if self.sent == 0 { "at the start".into() } else { format!("in step {}", self.sent) }
     }
 
     /// `None` unless it is late.
-    pub fn lateness_in_words(&self, picture: &Picture) -> Option<String> {
+    pub(crate) fn lateness_in_words(&self, picture: &Picture) -> Option<String> {
         let message = &picture.messages[self.message];
         let why = match self.delay {
             Some(Delay::SenderCrashed(_)) => {

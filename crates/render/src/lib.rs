@@ -32,11 +32,10 @@ pub use highwater_base::page::{document, escaped};
 pub use html::{Index, IndexEntry, walking_page};
 pub use itf::{ITF_BYTES_MAX, ItfTooLarge};
 pub use logs::{LogEntry, LogId};
-pub use moments::Moments;
-pub use parts::{
-    Event, NoticePicture, PICTURE_FORMAT, Picture, RemedyPicture, Step, ViolationPicture,
-};
-pub use state::{ActorChange, ActorState, Change, Splice, State, Waiting};
+pub(crate) use parts::RemedyPicture;
+pub use parts::{Event, NoticePicture, Picture, Step, ViolationPicture};
+pub(crate) use state::{ActorChange, ActorState};
+pub use state::{Change, Splice, State, Waiting};
 #[doc(hidden)]
 pub use statistics::{Bar, Cell, Survey};
 pub use story::{story_after, story_first, with_story};

@@ -15,7 +15,7 @@ use std::ops::Range;
 use std::path::Path;
 
 /// The format that this build writes.
-pub const PICTURE_FORMAT: &str = "highwater-replay/3";
+pub(crate) const PICTURE_FORMAT: &str = "highwater-replay/3";
 
 /// The description of an empty cycle.
 pub(super) const NOTHING_MORE: &str = "nothing more happens, for ever";

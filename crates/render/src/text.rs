@@ -68,7 +68,7 @@ impl Picture {
     }
 
     /// The run as text with only the expected violation, the lanes, and the remedies.
-    pub fn text_of_the_expected(&self, width: usize) -> String {
+    pub(crate) fn text_of_the_expected(&self, width: usize) -> String {
         strip_str(&self.coloured_text_of_the_expected(width)).to_string()
     }
 

@@ -30,7 +30,7 @@ pub enum FaultKind {
 
 impl FaultKind {
     /// The name of this kind in the reference simulator.
-    pub const fn in_reference(self) -> &'static str {
+    pub(crate) const fn in_reference(self) -> &'static str {
         match self {
             Self::Unknown => "KeyError",
             Self::Nonsense => "ValueError",

@@ -22,7 +22,7 @@ pub const fn read_level(level: ReadLevel) -> &'static str {
 }
 
 /// The ack level of that name.
-pub fn ack_level_named(name: &str) -> Option<AckLevel> {
+pub(crate) fn ack_level_named(name: &str) -> Option<AckLevel> {
     let all = [AckLevel::None, AckLevel::Leader, AckLevel::Quorum, AckLevel::AllIsr];
     all.into_iter().find(|&level| ack_level(level) == name)
 }

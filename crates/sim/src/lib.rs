@@ -41,7 +41,8 @@ pub use group::{GoldenCluster, Group, GroupCluster, ReadAnswer};
 pub use history::{EntryId, History, InLog, Index};
 pub use hosts::{Hosts, PerNode};
 pub use interner::{Interner, InternerFull, PROBE_VALUE};
-pub use levels::{ack_level, ack_level_named, read_level, read_level_named};
+pub(crate) use levels::ack_level_named;
+pub use levels::{ack_level, read_level, read_level_named};
 pub use named::{Lossy, NUMBER_MAX, Named, Renamer, Slow};
 pub use names::{
     ClusterNames, Numbered, TraceNames, count_nodes, field_name, has_duplicates, joined,
@@ -57,7 +58,7 @@ pub use round_robin::RoundRobin;
 pub use rules::{Parameter, ProtocolRule, Rules, VARIANTS, Variant};
 pub use scenario_names::ScenarioNames;
 pub use story::{CRASHES, DELIVERY, IS_CUT_OFF, IS_REACHABLE, LINKS, RESTARTS, SYNCED, draw_links};
-pub use trace::{Carried, Told, Trace, TraceEvent, TraceRecord};
+pub use trace::{Carried, Told, Trace, TraceEvent};
 
 use highwater_invariants::{AckLevel, ReadLevel};
 

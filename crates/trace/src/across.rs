@@ -46,7 +46,7 @@ pub fn across(traces: &[Trace]) -> Result<Across, TraceError> {
 
 /// Like [`across`]. Also returns the first line that may or may not be a violation.
 #[doc(hidden)]
-pub fn across_with_doubt(
+pub(crate) fn across_with_doubt(
     traces: &[Trace],
 ) -> Result<(Across, Option<(FileLine, String)>), TraceError> {
     if traces.is_empty() {

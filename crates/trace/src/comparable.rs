@@ -54,7 +54,7 @@ pub(super) struct ComparableLine {
 }
 
 impl ComparableLine {
-    pub fn of(mut line: Line) -> Self {
+    pub(crate) fn of(mut line: Line) -> Self {
         let (mut key, mut value) = (String::new(), None);
         let write = match &mut line {
             Line::Write { write, .. } | Line::Ack { write, .. } | Line::Refuse { write } => {
@@ -84,7 +84,7 @@ impl ComparableLine {
     }
 
     /// Whether both lines are the same after translation by `pairs`. New names are added to `pairs`.
-    pub fn is(&self, told: &Self, pairs: &mut Rc<Pairs>) -> bool {
+    pub(crate) fn is(&self, told: &Self, pairs: &mut Rc<Pairs>) -> bool {
         if self.line != told.line || self.value.is_some() != told.value.is_some() {
             return false;
         }

@@ -48,7 +48,7 @@ struct Epochs {
 }
 
 impl Lanes {
-    pub fn of(nodes: &[String], lines: &[(usize, ComparableLine)]) -> Self {
+    pub(crate) fn of(nodes: &[String], lines: &[(usize, ComparableLine)]) -> Self {
         let mut lanes = Self {
             nodes: nodes.to_vec(),
             lines: vec![Vec::new(); nodes.len() + 1],
@@ -98,7 +98,7 @@ impl Lanes {
     }
 
     /// See [`Requirements::after`](crate::requirements::Requirements::after).
-    pub fn after(
+    pub(crate) fn after(
         &self,
         told: &[(usize, ComparableLine)],
         from: &Position,

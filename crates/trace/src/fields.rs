@@ -55,7 +55,7 @@ pub(super) struct UnknownFields {
 
 impl UnknownFields {
     /// Returns the object in `fields`, if the logger nests the caller's fields there, as `tracing` does.
-    pub fn unnest(&mut self, mut outer: Fields, number: usize) -> Fields {
+    pub(crate) fn unnest(&mut self, mut outer: Fields, number: usize) -> Fields {
         if !outer.contains_key("event")
             && !outer.contains_key("format")
             && let Some(Value::Object(inner)) = outer.shift_remove("fields")
@@ -66,7 +66,7 @@ impl UnknownFields {
         outer
     }
 
-    pub fn strip_header(&mut self, fields: &mut Fields, number: usize) {
+    pub(crate) fn strip_header(&mut self, fields: &mut Fields, number: usize) {
         // A default in place of `min_isr` or `first_leader` would change the verdict.
         let shares_word = |name: &str, known: &str| {
             let name = name.to_lowercase();
@@ -80,7 +80,7 @@ impl UnknownFields {
         }
     }
 
-    pub fn strip_event(&mut self, fields: &mut Fields, number: usize) {
+    pub(crate) fn strip_event(&mut self, fields: &mut Fields, number: usize) {
         let Some(known) = fields.get("event").and_then(Value::as_str).and_then(of_event) else {
             return;
         };
@@ -123,7 +123,7 @@ impl UnknownFields {
     }
 
     /// The first misspelling from this line on, and its line. A name that any line shows to be the logger's is none.
-    pub fn misspelling(&self, from: usize) -> Option<(usize, String)> {
+    pub(crate) fn misspelling(&self, from: usize) -> Option<(usize, String)> {
         let suspects = self.suspects.iter().filter(|(_, it)| it.0 >= from);
         let (name, &(number, meant)) = suspects.min_by_key(|it| it.1)?;
         let name = name.escape_debug();

@@ -18,25 +18,25 @@ pub(super) struct Furthest<M: Model> {
 
 impl<M: Checked> Furthest<M> {
     /// The start of the trace.
-    pub const fn nowhere() -> Self {
+    pub(crate) const fn nowhere() -> Self {
         Self { place: 0, state: None, allowed: BTreeSet::new() }
     }
 
-    pub fn reach(&mut self, position: &Position, state: &M::State) {
+    pub(crate) fn reach(&mut self, position: &Position, state: &M::State) {
         if position.next > self.place || self.state.is_none() {
             let place = position.next;
             *self = Self { place, state: Some(state.clone()), allowed: BTreeSet::new() };
         }
     }
 
-    pub fn allow(&mut self, step: impl Fn() -> String) {
+    pub(crate) fn allow(&mut self, step: impl Fn() -> String) {
         if self.allowed.len() < ALLOWED_MAX {
             self.allowed.insert(step());
         }
     }
 
     /// The result if no run gets further.
-    pub fn ending(self, model: &M, told: &Requirements) -> Ending {
+    pub(crate) fn ending(self, model: &M, told: &Requirements) -> Ending {
         let line = told.lines.get(self.place).map_or(0, |(line, _)| *line);
         let state = self.state.map_or(String::new(), |state| in_words(model, &state));
         Ending::Stops { line, state, allowed: self.allowed.into_iter().collect() }

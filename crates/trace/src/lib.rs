@@ -31,14 +31,14 @@ mod text;
 mod traced;
 mod write_ids;
 
-pub use across::{Across, Contradiction, across, across_with_doubt};
+pub use across::{Across, Contradiction, across};
 pub use by_pictures::ByPictures;
 pub use ending::{Ending, Fit, FitLimits, Found};
 pub use file::{FileLine, Trace, TraceError, TraceFile, written};
 #[doc(hidden)]
 pub use gaps::Gaps;
 pub use line::{FORMAT, Header, Line};
-pub use mirror::{Events, Mirror, Misfit};
+pub use mirror::{Events, Mirror};
 pub use model::TraceModel;
 pub use names::TraceNames;
 #[doc(hidden)]

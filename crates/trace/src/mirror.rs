@@ -98,7 +98,7 @@ impl Replica {
 pub type Events = ArrayVec<Event, 2>;
 
 /// The reason why a line contradicts earlier ones.
-pub type Misfit = &'static str;
+pub(crate) type Misfit = &'static str;
 
 const UNKNOWN: Misfit = "the key or the value is unknown";
 

@@ -224,7 +224,7 @@ impl TraceNames {
     }
 
     /// The ids of a known key and value.
-    pub fn record_of(&self, key: &str, value: &str) -> Option<(KeyId, ValueId)> {
+    pub(crate) fn record_of(&self, key: &str, value: &str) -> Option<(KeyId, ValueId)> {
         match &self.written {
             Written::Apart(_) => {
                 let blank = self.blank.filter(|_| key.is_empty() && self.blanks.contains(value));

@@ -11,7 +11,7 @@ pub(super) struct Miss {
 
 impl Miss {
     /// The step contradicts the trace everywhere.
-    pub const ALL: Self = Self { fits: 0, others: 1 };
+    pub(crate) const ALL: Self = Self { fits: 0, others: 1 };
 }
 
 /// The lines of a trace that a model's steps explain.
@@ -27,7 +27,7 @@ pub(super) struct Position {
 
 impl Position {
     /// Number of explained lines.
-    pub const fn progress(&self) -> usize {
+    pub(crate) const fn progress(&self) -> usize {
         self.next + self.ahead
     }
 }

@@ -31,11 +31,11 @@ pub(super) struct Queue<M: Model> {
 }
 
 impl<M: Model> Queue<M> {
-    pub const fn new() -> Self {
+    pub(crate) const fn new() -> Self {
         Self { states: Vec::new(), free: Vec::new(), order: Order::new() }
     }
 
-    pub fn push(&mut self, reached: Reached<M>) {
+    pub(crate) fn push(&mut self, reached: Reached<M>) {
         let place = self.free.pop().unwrap_or(self.states.len());
         self.order.push(reached.position.progress(), reached.cost, place);
         if place == self.states.len() {
@@ -45,7 +45,7 @@ impl<M: Model> Queue<M> {
         }
     }
 
-    pub fn pop(&mut self) -> Option<Reached<M>> {
+    pub(crate) fn pop(&mut self) -> Option<Reached<M>> {
         let place = self.order.pop()?;
         self.free.push(place);
         self.states[place].take()

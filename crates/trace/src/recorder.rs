@@ -76,7 +76,7 @@ impl<'n> Recorder<'n> {
     }
 
     /// Starts with the state in `view`, and writes only later events.
-    pub fn from_now_on(names: &'n dyn Names, view: &impl View) -> Self {
+    pub(crate) fn from_now_on(names: &'n dyn Names, view: &impl View) -> Self {
         let nodes = view.nodes().iter().map(|node| {
             // A model that packs its logs shows only single entries.
             let mut log = view.log(node).to_vec();

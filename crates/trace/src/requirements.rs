@@ -38,7 +38,7 @@ const NEVER: [&str; 3] = ["rest", "faults_stop", "recovered"];
 impl Requirements {
     /// The requirements of `trace` for `model`. Operations named by the trace are used only if this model recorded the
     /// trace.
-    pub fn of<M: Checked, S: Tracer<M>>(model: &M, trace: &Trace) -> Self {
+    pub(crate) fn of<M: Checked, S: Tracer<M>>(model: &M, trace: &Trace) -> Self {
         Self::of_kinds(model.name(), S::kinds(model).as_deref(), trace)
     }
 
@@ -79,18 +79,18 @@ impl Requirements {
     }
 
     /// Whether every step names its operation, so that no search is needed.
-    pub fn names_all_steps(&self) -> bool {
+    pub(crate) fn names_all_steps(&self) -> bool {
         let is_step = |(_, said): &&(usize, ComparableLine)| matches!(said.line, Line::Step { .. });
         !self.steps.is_empty() && self.lines.iter().filter(is_step).count() == self.steps.len()
     }
 
     /// Removes lines of kinds that the trace does not report.
-    pub fn of_interest(&self, lines: Vec<Line>) -> Vec<Line> {
+    pub(crate) fn of_interest(&self, lines: Vec<Line>) -> Vec<Line> {
         lines.into_iter().filter(|line| self.kinds.contains(line.kind())).collect()
     }
 
     /// The index of the next line that ends a step; `None` if there is none.
-    pub fn next_step(&self, place: usize) -> Option<usize> {
+    pub(crate) fn next_step(&self, place: usize) -> Option<usize> {
         let is_step = |(_, said): &(usize, ComparableLine)| matches!(said.line, Line::Step { .. });
         self.lines[place..].iter().position(is_step).map(|next| place + next)
     }
@@ -99,7 +99,10 @@ impl Requirements {
     ///
     /// # Errors
     /// If the model lacks an operation: the index of its line in the trace, and the reason.
-    pub fn steps<M: Checked>(&self, model: &mut M) -> Result<Named<M::Operation>, (usize, String)> {
+    pub(crate) fn steps<M: Checked>(
+        &self,
+        model: &mut M,
+    ) -> Result<Named<M::Operation>, (usize, String)> {
         let mut steps = Vec::new();
         for (here, place, operation) in &self.steps {
             let operation = model.read_operation(operation);
@@ -113,7 +116,7 @@ impl Requirements {
     ///
     /// # Errors
     /// If the trace differs.
-    pub fn after(
+    pub(crate) fn after(
         &self,
         from: &Position,
         lines: Vec<Line>,

@@ -112,7 +112,7 @@ pub(super) struct Search<'a, M: Checked, S> {
 }
 
 impl<'a, M: Checked, S: Tracer<M>> Search<'a, M, S> {
-    pub fn new(
+    pub(crate) fn new(
         model: &'a M,
         told: Requirements,
         steps: Named<M::Operation>,
@@ -153,7 +153,7 @@ impl<'a, M: Checked, S: Tracer<M>> Search<'a, M, S> {
     }
 
     /// Returns the number of visited states, and the result.
-    pub fn run(&self, limits: FitLimits) -> Result<(usize, Ending), String> {
+    pub(crate) fn run(&self, limits: FitLimits) -> Result<(usize, Ending), String> {
         if self.told.names_all_steps()
             && let Some(found) = self.follow_steps()?
         {

@@ -29,7 +29,10 @@ pub(crate) struct Terms {
 
 impl Terms {
     /// The terms of a whole trace, without waivers.
-    pub fn of<'l>(header: &Header, lines: &(impl Iterator<Item = &'l Line> + Clone)) -> Self {
+    pub(crate) fn of<'l>(
+        header: &Header,
+        lines: &(impl Iterator<Item = &'l Line> + Clone),
+    ) -> Self {
         let has = |is_meant: fn(&Line) -> bool| lines.clone().any(is_meant);
         let lacks_writes = !has(|line| matches!(line, Line::Write { .. }));
         // If no write has succeeded, the HW may just not have moved yet.
@@ -46,18 +49,18 @@ impl Terms {
         Self { lacks_hw, lacks_writes, has_reads_of_logs, ..Self::default() }
     }
 
-    pub fn waives(&self, name: &str) -> bool {
+    pub(crate) fn waives(&self, name: &str) -> bool {
         self.waivers.contains(&name)
     }
 
     /// Whether an invariant is given up. In a trace, only reads test `client-linearizability`.
-    pub fn excepts(&self, invariant: PropertyId) -> bool {
+    pub(crate) fn excepts(&self, invariant: PropertyId) -> bool {
         self.waives(invariant.name())
             || invariant == InvariantId::ClientLinearizability && self.waives(FRESH_READS)
     }
 
     /// The invariants of `selection` for which the trace has the lines.
-    pub fn testable(&self, selection: Selection) -> Selection {
+    pub(crate) fn testable(&self, selection: Selection) -> Selection {
         let lacking = [
             (self.lacks_hw, InvariantId::HwMonotonicity),
             (self.lacks_writes, InvariantId::ClientLinearizability),
@@ -68,13 +71,13 @@ impl Terms {
     }
 
     /// A record as the checks compare it. Without `epoch-order`, it may have another epoch at each node.
-    pub fn entry(&self, epoch: u32, (key, value): (KeyId, ValueId)) -> Entry {
+    pub(crate) fn entry(&self, epoch: u32, (key, value): (KeyId, ValueId)) -> Entry {
         let has_epoch = !self.excepts(InvariantId::EpochOrder);
         Entry::new(LeaderEpoch(if has_epoch { epoch } else { 0 }), key, value)
     }
 
     /// The sentence that follows evidence which a correct protocol can show too.
-    pub fn hint(&self, evidence: &Evidence) -> Option<&'static str> {
+    pub(crate) fn hint(&self, evidence: &Evidence) -> Option<&'static str> {
         let entries = evidence.facts().iter().filter_map(|(_, fact)| match *fact {
             Fact::Entry(entry) => entry,
             _ => None,

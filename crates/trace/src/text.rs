@@ -17,7 +17,7 @@ pub(super) struct Objects<'t> {
 }
 
 impl<'t> Objects<'t> {
-    pub fn of(text: &'t str) -> Self {
+    pub(crate) fn of(text: &'t str) -> Self {
         // A power loss can leave zeros at the end of a file.
         Self { rest: text.trim_end_matches('\0'), line: 1, torn: Vec::new() }
     }

@@ -22,7 +22,7 @@ mod transport;
 
 pub use agreement::{Different, who_differs, who_has_changed};
 #[cfg(feature = "cluster")]
-pub use hosts::{BadHosts, Hosts};
+pub use hosts::Hosts;
 #[cfg(feature = "cluster")]
 pub use spawn::run_on;
 #[cfg(feature = "cluster")]

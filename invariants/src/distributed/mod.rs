@@ -11,7 +11,7 @@ pub mod weak_reads;
 
 pub use crate::properties::acked_durability::acknowledged_on_no_node;
 pub use crate::properties::committed_prefix_agreement::distributed::{Snapshot, lacking};
-pub use crate::properties::hw_monotonicity::excuses::Excuses;
+pub(crate) use crate::properties::hw_monotonicity::excuses::Excuses;
 pub use crate::properties::linearizable_read_below_hw::Read;
 pub use crate::properties::stale_epoch_rejection::arrivals::Receiver;
 pub use crate::properties::stale_epoch_rejection::files::MAY_NOT_HAVE_HEARD;

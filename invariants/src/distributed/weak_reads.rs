@@ -5,7 +5,7 @@ use crate::distributed::{Read, Values};
 use crate::{Evidence, Fact, Offset, PropertyId, ReadLevel};
 
 /// The invariant, with the number of one that the model does not have.
-pub const fn in_place_of(unused: PropertyId) -> PropertyId {
+pub(crate) const fn in_place_of(unused: PropertyId) -> PropertyId {
     PropertyId::new(
         unused.index(),
         "weak-reads",

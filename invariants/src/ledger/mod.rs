@@ -7,7 +7,7 @@ mod promises;
 mod shadow;
 
 pub use promises::Promises;
-pub use shadow::{LogChange, Shadow};
+pub(crate) use shadow::{LogChange, Shadow};
 
 use crate::vocabulary::{
     AckLevel, Entry, Event, Log, NodeId, NodeSet, Offset, Renaming, Table, View, is_prefix,
@@ -92,7 +92,7 @@ impl Ledger {
 
     /// Every accepted `LEADER` write, in the order of acceptance.
     #[inline]
-    pub fn accepted_by_leader(&self) -> &[(Offset, Entry)] {
+    pub(crate) fn accepted_by_leader(&self) -> &[(Offset, Entry)] {
         self.commitments.accepted_by_leader.made()
     }
 
@@ -247,7 +247,7 @@ impl Ledger {
 
     /// Whether `log` starts with the whole committed history.
     #[inline]
-    pub fn is_history_in(&self, log: &[Entry]) -> bool {
+    pub(crate) fn is_history_in(&self, log: &[Entry]) -> bool {
         is_prefix(&self.commitments.history, log)
     }
 }

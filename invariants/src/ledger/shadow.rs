@@ -5,7 +5,7 @@ use highwater_types::canonical::{Canonical, Sink};
 
 /// How a replica's log has changed since the previous state check.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub enum LogChange {
+pub(crate) enum LogChange {
     /// The log has not changed.
     #[default]
     Unchanged,
@@ -23,7 +23,7 @@ pub enum LogChange {
 
 impl LogChange {
     /// The length of the unchanged prefix; `None` if the log is unchanged.
-    pub fn first_changed(self) -> Option<usize> {
+    pub(crate) fn first_changed(self) -> Option<usize> {
         match self {
             Self::Unchanged => None,
             Self::Appended { from } | Self::Rewritten { from } => Some(from),
@@ -58,22 +58,22 @@ impl Shadow {
     }
 
     /// How the log has changed since the previous state check.
-    pub fn log_change(&self) -> LogChange {
+    pub(crate) fn log_change(&self) -> LogChange {
         self.change
     }
 
     /// The applied high watermark at the previous state check, or after a later fall that has an excuse.
-    pub fn applied_before(&self) -> Offset {
+    pub(crate) fn applied_before(&self) -> Offset {
         self.applied_before
     }
 
     /// The key-value data after the whole log, computed by the ledger.
-    pub fn expected_data(&self) -> &Table {
+    pub(crate) fn expected_data(&self) -> &Table {
         &self.data
     }
 
     /// The key-value data at the applied high watermark, computed by the ledger.
-    pub fn expected_committed_data(&self) -> &Table {
+    pub(crate) fn expected_committed_data(&self) -> &Table {
         &self.committed_data
     }
 

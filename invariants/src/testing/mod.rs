@@ -2,35 +2,35 @@
 
 mod partition;
 
-pub use partition::{Look, Partition, look};
+pub(crate) use partition::{Look, Partition, look};
 
 use crate::vocabulary::{
     Entry, Event, Fact, KeyId, LeaderEpoch, NodeId, NodeSet, Numbered, ValueId,
 };
 use crate::{Checker, Findings, InvariantId, Selection};
 
-pub const fn node(index: usize) -> NodeId {
+pub(crate) const fn node(index: usize) -> NodeId {
     NodeId::new(index)
 }
 
-pub fn nodes<const N: usize>(indexes: [usize; N]) -> NodeSet {
+pub(crate) fn nodes<const N: usize>(indexes: [usize; N]) -> NodeSet {
     indexes.into_iter().map(node).collect()
 }
 
-pub const fn value(index: usize) -> ValueId {
+pub(crate) const fn value(index: usize) -> ValueId {
     match ValueId::from_index(index) {
         Some(value) => value,
         None => panic!("values are used up"),
     }
 }
 
-pub const fn entry(epoch: u32, key: u16, value_index: usize) -> Entry {
+pub(crate) const fn entry(epoch: u32, key: u16, value_index: usize) -> Entry {
     Entry::new(LeaderEpoch(epoch), KeyId(key), value(value_index))
 }
 
 /// A partition with two checkers, one with revision numbers and one without. Their results must be equal.
 #[derive(Clone)]
-pub struct Run {
+pub(crate) struct Run {
     pub partition: Partition,
     checker: Checker,
     findings: Findings,
@@ -40,11 +40,11 @@ pub struct Run {
 
 impl Run {
     /// A run that checks one invariant of `partition`.
-    pub fn new(invariant: InvariantId, partition: Partition) -> Self {
+    pub(crate) fn new(invariant: InvariantId, partition: Partition) -> Self {
         Self::of(Selection::only(invariant), partition)
     }
 
-    pub fn of(selection: Selection, partition: Partition) -> Self {
+    pub(crate) fn of(selection: Selection, partition: Partition) -> Self {
         let new_checker =
             |has_revisions| Checker::new(selection, &Look { partition: &partition, has_revisions });
         let checker = new_checker(true);
@@ -56,7 +56,7 @@ impl Run {
 
     /// Reports an event that has just happened.
     #[track_caller]
-    pub fn tell(&mut self, event: Event) {
+    pub(crate) fn tell(&mut self, event: Event) {
         let look = |has_revisions| Look { partition: &self.partition, has_revisions };
         self.checker.observe(event, &look(true), &mut self.findings);
         self.diligent.observe(event, &look(false), &mut self.found_diligently);
@@ -66,43 +66,43 @@ impl Run {
 
     /// Ends an operation, so that the whole state is checked.
     #[track_caller]
-    pub fn check(&mut self) {
+    pub(crate) fn check(&mut self) {
         self.tell(Event::OperationEnded);
     }
 
     /// Advances the high watermark, and reports it.
     #[track_caller]
-    pub fn commit(&mut self, high_watermark: u32) {
+    pub(crate) fn commit(&mut self, high_watermark: u32) {
         let from = self.partition.high_watermark;
         self.partition.commit(high_watermark);
         self.tell(Event::HighWatermarkAdvanced { from });
     }
 
     /// The checker with revision numbers.
-    pub fn checker(&self) -> &Checker {
+    pub(crate) fn checker(&self) -> &Checker {
         &self.checker
     }
 
     /// The results so far.
-    pub fn findings(&self) -> &Findings {
+    pub(crate) fn findings(&self) -> &Findings {
         &self.findings
     }
 
     /// How often premises were satisfied.
-    pub fn tested(&self) -> u64 {
+    pub(crate) fn tested(&self) -> u64 {
         self.findings.tested.iter().sum()
     }
 
     /// Asserts that both checkers have tested the same properties.
     #[track_caller]
-    pub fn assert_tested_alike(&self) {
+    pub(crate) fn assert_tested_alike(&self) {
         let is_tested = |findings: &Findings| findings.tested.map(|count| count > 0);
         assert_eq!(is_tested(&self.findings), is_tested(&self.found_diligently));
     }
 
     /// Asserts that the run has violated its invariant once, with this kind and explanation.
     #[track_caller]
-    pub fn assert_violated(&self, kind: &str, words: &str) {
+    pub(crate) fn assert_violated(&self, kind: &str, words: &str) {
         let [violation] = &self.findings.violations[..] else {
             panic!("one violation was expected, not {:?}", self.findings.violations);
         };
@@ -114,14 +114,14 @@ impl Run {
 
     /// Asserts that the invariant was tested, and holds.
     #[track_caller]
-    pub fn assert_holds(&self) {
+    pub(crate) fn assert_holds(&self) {
         self.assert_not_violated();
         assert!(self.tested() > 0, "the premise never came up");
     }
 
     /// Asserts that the premise was never satisfied.
     #[track_caller]
-    pub fn assert_untested(&self) {
+    pub(crate) fn assert_untested(&self) {
         self.assert_not_violated();
         assert_eq!(self.tested(), 0, "the premise came up");
     }
@@ -134,17 +134,17 @@ impl Run {
 }
 
 /// Random numbers, the same in every run (Knuth's MMIX generator).
-pub struct Dice(pub u64);
+pub(crate) struct Dice(pub u64);
 
 impl Dice {
-    pub fn below(&mut self, bound: usize) -> usize {
+    pub(crate) fn below(&mut self, bound: usize) -> usize {
         let Self(state) = self;
         *state =
             state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
         ((*state >> 33) as usize) % bound
     }
 
-    pub fn one_in(&mut self, times: usize) -> bool {
+    pub(crate) fn one_in(&mut self, times: usize) -> bool {
         self.below(times) == 0
     }
 }

@@ -5,7 +5,7 @@ use crate::vocabulary::{Belief, Entry, LeaderEpoch, NodeId, NodeSet, Offset, Tab
 
 /// A replica. Change its fields within [`Partition::modify`].
 #[derive(Clone, Default)]
-pub struct Replica {
+pub(crate) struct Replica {
     pub log: Vec<Entry>,
     pub applied: Offset,
     pub durable: Vec<Entry>,
@@ -18,7 +18,7 @@ pub struct Replica {
 /// A partition without rules. The helper methods keep it consistent: its data follow from its logs, and committed data
 /// from the applied part.
 #[derive(Clone)]
-pub struct Partition {
+pub(crate) struct Partition {
     pub alive: NodeSet,
     pub leader: Option<NodeId>,
     pub leader_epoch: LeaderEpoch,
@@ -34,7 +34,7 @@ pub struct Partition {
 
 impl Partition {
     /// A partition of `count` nodes that are all up and in the ISR, with empty logs. The first is the leader.
-    pub fn of(count: usize) -> Self {
+    pub(crate) fn of(count: usize) -> Self {
         Self {
             alive: NodeSet::first(count),
             leader: Some(node(0)),
@@ -50,7 +50,7 @@ impl Partition {
     }
 
     /// A partition of three nodes with the same `log`, committed and applied through `committed`.
-    pub fn with_log(log: &[Entry], committed: u32) -> Self {
+    pub(crate) fn with_log(log: &[Entry], committed: u32) -> Self {
         let mut partition = Self::of(3);
         for index in 0..3 {
             partition.set_log(index, log);
@@ -60,7 +60,7 @@ impl Partition {
     }
 
     /// Changes fields directly.
-    pub fn modify(&mut self, change: impl FnOnce(&mut Self)) {
+    pub(crate) fn modify(&mut self, change: impl FnOnce(&mut Self)) {
         change(self);
         self.revision += 1;
         for replica in &mut self.replicas {
@@ -76,21 +76,21 @@ impl Partition {
         self.revision += 1;
     }
 
-    pub fn append(&mut self, index: usize, entry: Entry) {
+    pub(crate) fn append(&mut self, index: usize, entry: Entry) {
         self.change(index, |replica| {
             replica.log.push(entry);
             replica.data.apply(entry);
         });
     }
 
-    pub fn append_everywhere(&mut self, entry: Entry) {
+    pub(crate) fn append_everywhere(&mut self, entry: Entry) {
         for index in 0..self.replicas.len() {
             self.append(index, entry);
         }
     }
 
     /// Replaces a log, and computes the applied data again.
-    pub fn set_log(&mut self, index: usize, log: &[Entry]) {
+    pub(crate) fn set_log(&mut self, index: usize, log: &[Entry]) {
         self.change(index, |replica| {
             replica.log = log.to_vec();
             replica.rewrites += 1;
@@ -99,12 +99,12 @@ impl Partition {
         });
     }
 
-    pub fn apply(&mut self, index: usize, through: u32) {
+    pub(crate) fn apply(&mut self, index: usize, through: u32) {
         self.change(index, |replica| replica.apply(Offset(through)));
     }
 
     /// Sets the high watermark. Every replica applies its log up to there.
-    pub fn commit(&mut self, high_watermark: u32) {
+    pub(crate) fn commit(&mut self, high_watermark: u32) {
         self.set_high_watermark(high_watermark);
         for index in 0..self.replicas.len() {
             let end = self.replicas[index].log.len() as u32;
@@ -112,22 +112,22 @@ impl Partition {
         }
     }
 
-    pub fn set_high_watermark(&mut self, high_watermark: u32) {
+    pub(crate) fn set_high_watermark(&mut self, high_watermark: u32) {
         self.revision += 1;
         self.high_watermark = Offset(high_watermark);
     }
 
-    pub fn set_isr(&mut self, isr: NodeSet) {
+    pub(crate) fn set_isr(&mut self, isr: NodeSet) {
         self.revision += 1;
         self.isr = isr;
     }
 
-    pub fn fsync(&mut self, index: usize) {
+    pub(crate) fn fsync(&mut self, index: usize) {
         self.change(index, |replica| replica.durable.clone_from(&replica.log));
     }
 
     /// Stops a node, and removes it from the ISR.
-    pub fn crash(&mut self, index: usize, lose_unfsynced: bool) {
+    pub(crate) fn crash(&mut self, index: usize, lose_unfsynced: bool) {
         if lose_unfsynced {
             let durable = self.replicas[index].durable.clone();
             self.set_log(index, &durable);
@@ -137,13 +137,13 @@ impl Partition {
         self.isr.remove(node(index));
     }
 
-    pub fn restart(&mut self, index: usize) {
+    pub(crate) fn restart(&mut self, index: usize) {
         self.revision += 1;
         self.alive.insert(node(index));
     }
 
     /// Makes a node the leader of a new epoch, without changing its log.
-    pub fn elect(&mut self, index: usize) {
+    pub(crate) fn elect(&mut self, index: usize) {
         self.revision += 1;
         self.leader = Some(node(index));
         self.leader_epoch.0 += 1;
@@ -158,13 +158,13 @@ impl Replica {
 }
 
 /// The partition as a checker sees it. Without revision numbers, the checker compares everything each time.
-pub struct Look<'p> {
+pub(crate) struct Look<'p> {
     pub partition: &'p Partition,
     pub has_revisions: bool,
 }
 
 /// The view with revision numbers.
-pub fn look(partition: &Partition) -> Look<'_> {
+pub(crate) fn look(partition: &Partition) -> Look<'_> {
     Look { partition, has_revisions: true }
 }
 

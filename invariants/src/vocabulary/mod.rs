@@ -15,5 +15,5 @@ pub use highwater_types::{
     NodeSet, Numbered, Offset, Renaming, Settled, Table, ValueId, WriteId, entry_at,
     first_difference, is_prefix,
 };
-pub use observer::{Observer, Unobserved};
+pub use observer::Observer;
 pub use view::{Belief, View};

@@ -13,12 +13,3 @@ pub trait Observer {
     #[inline]
     fn observe_step<V: ProtocolView>(&mut self, _step: Step, _view: &V) {}
 }
-
-/// Ignores all events, without overhead.
-#[derive(Clone, Copy, Debug, Default)]
-pub struct Unobserved;
-
-impl Observer for Unobserved {
-    #[inline]
-    fn observe<V: View>(&mut self, _event: Event, _view: &V) {}
-}

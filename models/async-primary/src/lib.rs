@@ -33,15 +33,16 @@ use state::{BacklogEntry, Image, Replica, State};
 
 pub use apply::Answer as AsyncPrimaryAnswer;
 pub use configuration::{AsyncPrimaryConfiguration, Settings as AsyncPrimarySettings};
-pub use events::{Event as AsyncPrimaryEvent, RejectReason};
+pub use events::RejectReason;
 pub use highwater_sim::{Fault as ConfigurationError, Variant};
 pub use model::{AsyncPrimaryModel, registration};
 pub use operation::Op as AsyncPrimaryOperation;
-pub use packet::{EntryMode, ShownPacket};
+pub(crate) use packet::{EntryMode, ShownPacket};
 pub use primary::{AsyncPrimaryCluster, GoldenAsyncPrimary};
 pub use properties::Promise;
 pub use rules::{Guard, Rules};
-pub use state::{AsyncPrimaryTrace, ReplicationId, State as AsyncPrimaryState, SyncMode};
+pub use state::State as AsyncPrimaryState;
+pub(crate) use state::{AsyncPrimaryTrace, ReplicationId, SyncMode};
 
 /// The imports that all submodules share.
 mod prelude {

@@ -52,7 +52,7 @@ impl Default for Image {
 
 impl Image {
     /// Whether both claim the same offset of the same history.
-    pub fn is_at(self, other: Self) -> bool {
+    pub(crate) fn is_at(self, other: Self) -> bool {
         self.replication_id == other.replication_id && self.offset == other.offset
     }
 }
@@ -60,7 +60,7 @@ impl Image {
 /// How a node last joined the stream of writes.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default, Serialize)]
 #[serde(rename_all = "snake_case")]
-pub enum SyncMode {
+pub(crate) enum SyncMode {
     /// Never, or not since its last promotion.
     #[default]
     Never,
@@ -74,7 +74,7 @@ pub enum SyncMode {
 
 /// A node, primary or replica (PROTOCOL.md section 3).
 #[derive(Clone, Copy, Debug, Default)]
-pub struct Replica {
+pub(crate) struct Replica {
     /// Its data in memory.
     pub image: Image,
     /// Its data on disk, which survives a crash that loses unsynced data.
@@ -83,7 +83,7 @@ pub struct Replica {
 }
 
 /// The recorded events of a group.
-pub type AsyncPrimaryTrace = Trace<ShownPacket, Event>;
+pub(crate) type AsyncPrimaryTrace = Trace<ShownPacket, Event>;
 
 state! {
     /// A primary, its replicas, a clock and a network (PROTOCOL.md section 3). Callers with names and byte strings

@@ -7,13 +7,13 @@ use highwater_engine::model::{Parameter, Scope};
 use std::time::Duration;
 
 /// The ticks between two heartbeats, fetches or retries of a broker. A tick is a millisecond on its clock.
-pub const INTERVAL: u16 = 3;
+pub(crate) const INTERVAL: u16 = 3;
 /// The ticks after which a follower that has not reached its target leaves the ISR.
-pub const LAG: u16 = 12;
+pub(crate) const LAG: u16 = 12;
 /// The heartbeats without a message of the controller after which a broker takes itself for deaf.
-pub const DEAF_AFTER: u8 = 5;
+pub(crate) const DEAF_AFTER: u8 = 5;
 /// The ticks after which the controller deposes a silent leader.
-pub const SESSION: u16 = 20;
+pub(crate) const SESSION: u16 = 20;
 
 declare_model! {
     pub struct Settings "isr:distributed" {

@@ -6,20 +6,20 @@ use crate::messages::{Fetch, Message, Records, Reply, Round};
 use highwater_nodes::Id;
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub struct Follower {
+pub(crate) struct Follower {
     leader: Id,
     /// The latest round that this leader has told of.
     round: Round,
 }
 
 impl Follower {
-    pub fn new(leader: Id, replica: &Replica, io: &mut Io) -> Self {
+    pub(crate) fn new(leader: Id, replica: &Replica, io: &mut Io) -> Self {
         let follower = Self { leader, round: 0 };
         follower.fetch(replica, io);
         follower
     }
 
-    pub fn fetch(&self, replica: &Replica, io: &mut Io) {
+    pub(crate) fn fetch(&self, replica: &Replica, io: &mut Io) {
         let fetch = Fetch {
             leader_epoch: replica.partition.leader_epoch,
             broker_epoch: replica.broker_epoch,
@@ -29,7 +29,13 @@ impl Follower {
         io.send(self.leader, Message::Fetch(fetch));
     }
 
-    pub fn on_records(&mut self, reply: Reply, new: Records, replica: &mut Replica, io: &mut Io) {
+    pub(crate) fn on_records(
+        &mut self,
+        reply: Reply,
+        new: Records,
+        replica: &mut Replica,
+        io: &mut Io,
+    ) {
         if !is_current(reply, replica, io) {
             return;
         }
@@ -46,7 +52,13 @@ impl Follower {
     }
 
     /// The leader lacks the last record. The logs may agree up to `keep`; the next fetch finds out.
-    pub fn on_diverged(&self, reply: Reply, keep: Offset, replica: &mut Replica, io: &mut Io) {
+    pub(crate) fn on_diverged(
+        &self,
+        reply: Reply,
+        keep: Offset,
+        replica: &mut Replica,
+        io: &mut Io,
+    ) {
         if is_current(reply, replica, io) {
             replica.log.truncate(keep);
             self.after_truncation(replica, io);
@@ -54,7 +66,7 @@ impl Follower {
     }
 
     /// The leader no longer has the records that follow this log, or its common part.
-    pub fn on_snapshot(
+    pub(crate) fn on_snapshot(
         &self,
         reply: Reply,
         snapshot: Snapshot,

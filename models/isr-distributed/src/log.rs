@@ -3,10 +3,10 @@
 use highwater_nodes::Value;
 
 /// The number of an election. Each has one leader, so an epoch and an offset identify a record.
-pub type LeaderEpoch = u32;
+pub(crate) type LeaderEpoch = u32;
 
 /// The place of a record, from 1. As the end of a log or as a HW, it is a number of records.
-pub type Offset = usize;
+pub(crate) type Offset = usize;
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Record {
@@ -46,7 +46,7 @@ impl Log {
     }
 
     /// The state after the records up to `offset`, or after the nearest offset that this log has.
-    pub fn state_at(&self, offset: Offset) -> Snapshot {
+    pub(crate) fn state_at(&self, offset: Offset) -> Snapshot {
         let count = offset.saturating_sub(self.start()).min(self.records.len());
         self.records[..count].last().map_or(self.snapshot, |&Record { epoch, value }| Snapshot {
             end: Position { epoch, offset: self.start() + count },

@@ -10,17 +10,17 @@ use std::time::Duration;
 const LISTED_MAX: usize = 6;
 
 /// The number of a decision of the controller. Kafka calls it the partition epoch.
-pub type ControllerEpoch = u32;
+pub(crate) type ControllerEpoch = u32;
 
 /// The controller epoch in which a broker's process was registered. So a later process has a greater one.
-pub type BrokerEpoch = ControllerEpoch;
+pub(crate) type BrokerEpoch = ControllerEpoch;
 
 /// Tells a broker's processes apart, as a random identifier would.
-pub type Incarnation = u16;
+pub(crate) type Incarnation = u16;
 
 /// The number of a LINEARIZABLE read without a lease. A fetch that repeats it shows that its sender still followed
 /// after the read had begun.
-pub type Round = u32;
+pub(crate) type Round = u32;
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Message {
@@ -125,7 +125,7 @@ impl Partition {
     }
 
     /// Whether the leader of `other` leads here too, without an election in between.
-    pub fn has_leader_of(self, other: Self) -> bool {
+    pub(crate) fn has_leader_of(self, other: Self) -> bool {
         (self.leader, self.leader_epoch) == (other.leader, other.leader_epoch)
     }
 }
@@ -164,7 +164,7 @@ impl Message {
 }
 
 /// Brokers by their numbers, as in `1,3`.
-pub fn numbers(brokers: Set<Id>) -> String {
+pub(crate) fn numbers(brokers: Set<Id>) -> String {
     let all: Vec<_> = brokers.iter().map(|id| (id.index() + 1).to_string()).collect();
     if all.is_empty() { "empty".into() } else { all.join(",") }
 }

@@ -5,7 +5,7 @@ use crate::log::Offset;
 use crate::messages::{Message, Partition, Reply};
 
 /// `waited` and `waits` are the last waiting write, before and after new metadata.
-pub fn writes_survive_a_shrink(
+pub(crate) fn writes_survive_a_shrink(
     before: Partition,
     waited: Option<Offset>,
     replica: &Replica,
@@ -19,7 +19,7 @@ pub fn writes_survive_a_shrink(
     );
 }
 
-pub fn snapshot_is_needed(message: &Message) {
+pub(crate) fn snapshot_is_needed(message: &Message) {
     let Message::Snapshot(Reply { after, .. }, snapshot) = *message else { return };
     let end = snapshot.end;
     let is_retained = after == end || after.epoch >= end.epoch && after.offset > end.offset;
@@ -29,7 +29,7 @@ pub fn snapshot_is_needed(message: &Message) {
     );
 }
 
-pub fn retention_holds(replica: &Replica, retention: usize) {
+pub(crate) fn retention_holds(replica: &Replica, retention: usize) {
     let committed = replica.high_watermark.min(replica.log.end().offset);
     assert!(
         committed <= replica.log.start() + retention,

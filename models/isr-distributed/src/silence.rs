@@ -10,7 +10,7 @@ use std::hash::{Hash, Hasher};
 
 /// The times that a broker's tick has fired since a message of the controller, up to [`DEAF_AFTER`].
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub struct Silence(u8);
+pub(crate) struct Silence(u8);
 
 /// The flags in a node's hash guide a search. A silence sets one only once it has begun.
 impl Hash for Silence {
@@ -23,15 +23,15 @@ impl Hash for Silence {
 }
 
 impl Silence {
-    pub const fn is_deaf(self) -> bool {
+    pub(crate) const fn is_deaf(self) -> bool {
         self.0 == DEAF_AFTER
     }
 
-    pub const fn end(&mut self) {
+    pub(crate) const fn end(&mut self) {
         self.0 = 0;
     }
 
-    pub fn on_tick(&mut self, rules: &Settings) {
+    pub(crate) fn on_tick(&mut self, rules: &Settings) {
         if rules.stop_when_deaf && !rules.any_silence.0 {
             self.0 = DEAF_AFTER.min(self.0 + 1);
         }
@@ -41,7 +41,7 @@ impl Silence {
     ///
     /// With a minimum of 1, nobody stays eligible on leaving the ISR. So a deaf leader that removed all its followers
     /// would have no successor. It misses them before it counts as deaf, so any silence holds that proposal back.
-    pub fn allows(&mut self, proposal: Proposal, rules: &Settings) -> bool {
+    pub(crate) fn allows(&mut self, proposal: Proposal, rules: &Settings) -> bool {
         let is_held = proposal.isr.len() == 1 && rules.min_insync == 1 && self.0 > 0;
         if is_held {
             self.0 = DEAF_AFTER;

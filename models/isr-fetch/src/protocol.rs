@@ -27,11 +27,11 @@ declare_model! {
     }
 }
 
-pub type Epoch = u32;
-pub type Log = Vec<(Epoch, Value)>;
+pub(crate) type Epoch = u32;
+pub(crate) type Log = Vec<(Epoch, Value)>;
 
 /// The epoch and the offset of a log's last entry.
-pub type End = (Epoch, usize);
+pub(crate) type End = (Epoch, usize);
 
 /// The controller's decision for one epoch.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]

@@ -77,7 +77,7 @@ errors! {
 impl<N: fmt::Debug + fmt::Display> std::error::Error for IsrError<N> {}
 
 /// The result of an internal request; its errors identify nodes by id.
-pub type Granted<T> = Result<T, IsrError<NodeId>>;
+pub(crate) type Granted<T> = Result<T, IsrError<NodeId>>;
 
 /// Converts to the reference simulator's error type.
 impl From<IsrError> for Fault {

@@ -72,6 +72,7 @@ pub struct WriteResult {
 
 /// The answer to a read.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[non_exhaustive]
 pub struct ReadResult {
     /// The node that answered.
     pub node: String,

@@ -40,7 +40,7 @@ impl Offers {
     };
 
     /// Disables the limit `backlog_max`.
-    pub const ANY_BACKLOG: usize = 1_000_000;
+    pub(crate) const ANY_BACKLOG: usize = 1_000_000;
 
     /// Whether crashes can lose unsynced data.
     pub(super) fn has_losses(self) -> bool {

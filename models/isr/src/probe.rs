@@ -9,6 +9,7 @@ use std::collections::BTreeMap;
 
 /// The state of a group at one moment.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize)]
+#[non_exhaustive]
 pub struct Probe {
     /// The current tick.
     pub tick: u64,
@@ -64,6 +65,7 @@ pub struct NodeProbe {
 
 /// A log entry.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[non_exhaustive]
 pub struct ProbeEntry {
     /// Its place in the log, from 1.
     pub offset: u32,

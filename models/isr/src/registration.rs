@@ -19,7 +19,7 @@ pub(super) const PROFILES: &[Profile] = profiles! {
 };
 
 /// The targets of the crate `fuzz/`.
-pub const TARGETS: &[FuzzTarget] = &[
+pub(crate) const TARGETS: &[FuzzTarget] = &[
     FuzzTarget { name: "isr_ops", quarters: 2, seeds: "isr_ops", takes_operations: true },
     FuzzTarget { name: "differential", quarters: 1, seeds: "isr_ops", takes_operations: false },
     FuzzTarget {

@@ -44,7 +44,7 @@ impl Settings {
     };
 
     /// The key of the writes that test whether the partition has recovered.
-    pub const PROBE_KEY: KeyId = KeyId(0);
+    pub(crate) const PROBE_KEY: KeyId = KeyId(0);
 
     /// The value of those writes: the last id, which no scenario reaches.
     pub const PROBE_VALUE: ValueId = highwater_sim::PROBE_VALUE;
@@ -84,7 +84,7 @@ impl Settings {
 
     /// Ticks within which a partition must recover after faults stop: time enough to drop lagging followers, detect
     /// gaps and catch up. The ack timeout does not count, because writes may wait for the whole phase.
-    pub const fn recovery_ticks_max(&self) -> u64 {
+    pub(crate) const fn recovery_ticks_max(&self) -> u64 {
         self.replica_lag_timeout_ticks
             .saturating_mul(3)
             .saturating_add(self.replication_delay_ticks.saturating_mul(12))
@@ -94,6 +94,7 @@ impl Settings {
 
 /// Reasons to refuse a configuration. Messages begin like those of the reference simulator.
 #[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
+#[non_exhaustive]
 pub enum ConfigurationError {
     /// Fewer than two nodes, or duplicate names.
     #[error("ISR requires at least two unique node IDs")]

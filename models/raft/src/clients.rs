@@ -4,7 +4,7 @@ use crate::prelude::*;
 
 /// A client's write, as an entry of a leader's log.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub struct Ticket {
+pub(crate) struct Ticket {
     /// The leader.
     pub leader: NodeId,
     /// The entry.

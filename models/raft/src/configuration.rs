@@ -27,7 +27,7 @@ impl Settings {
     }
 
     /// Ticks that a client waits for an answer.
-    pub const fn patience_ticks(&self) -> u64 {
+    pub(crate) const fn patience_ticks(&self) -> u64 {
         self.election_timeout_ticks.1.saturating_mul(2)
     }
 }

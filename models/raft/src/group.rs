@@ -5,7 +5,7 @@ use crate::prelude::*;
 use smallvec::SmallVec;
 
 /// The recorded events of a group.
-pub type RaftTrace = Trace<ShownMessage, Event>;
+pub(crate) type RaftTrace = Trace<ShownMessage, Event>;
 
 /// The role that a node believes it has.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]

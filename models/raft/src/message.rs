@@ -4,7 +4,7 @@ use crate::prelude::*;
 use smallvec::SmallVec;
 
 /// The number of a LINEARIZABLE read, from 1.
-pub type ReadContext = u32;
+pub(crate) type ReadContext = u32;
 
 /// The content of a message. Each has its sender's term.
 #[allow(missing_docs, reason = "what fields are, the messages say")]

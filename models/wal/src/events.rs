@@ -5,7 +5,7 @@ use crate::prelude::*;
 /// Why a packet was rejected.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize)]
 #[serde(rename_all = "snake_case")]
-pub enum WalRejectReason {
+pub(crate) enum WalRejectReason {
     /// It belongs to another timeline than the current one.
     StaleTimeline,
     /// Its sender is not the current primary.

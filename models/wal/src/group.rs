@@ -3,7 +3,7 @@
 use crate::prelude::*;
 
 /// The recorded events of a group.
-pub type WalTrace = Trace<ShownPayload, Event>;
+pub(crate) type WalTrace = Trace<ShownPayload, Event>;
 
 /// How a node last received records.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize)]

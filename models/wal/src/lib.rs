@@ -36,15 +36,17 @@ use panel::in_words;
 use payload::{Content, Payload, encoded};
 
 pub use apply::{Answer as WalAnswer, WalWritten};
-pub use configuration::{Settings as WalSettings, WalConfiguration};
-pub use events::{Event as WalEvent, WalRejectReason};
-pub use group::{WalGroup, WalNode, WalSyncMode, WalTrace};
-pub use highwater_sim::{Fault as WalConfigurationError, Offers, Variant as WalVariant};
+pub use configuration::WalConfiguration;
+pub(crate) use events::WalRejectReason;
+pub use group::{WalGroup, WalSyncMode};
+pub(crate) use group::{WalNode, WalTrace};
+pub use highwater_sim::{Offers, Variant as WalVariant};
 pub use model::{WalModel, registration};
 pub use operation::{Op as WalOperation, WalAck};
 pub use payload::ShownPayload;
 pub use primary::{GoldenWal, WalCluster};
-pub use rules::{WalRule, WalRules};
+pub use rules::WalRule;
+pub(crate) use rules::WalRules;
 
 /// The imports that all submodules share.
 mod prelude {

@@ -3,7 +3,7 @@
 use crate::prelude::*;
 
 /// The enabled rules.
-pub type WalRules = Rules<WalRule>;
+pub(crate) type WalRules = Rules<WalRule>;
 
 rules! {
     /// A rule without which something goes wrong.

@@ -18,7 +18,7 @@ model! {
 }
 
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub enum Quirk {
+pub(super) enum Quirk {
     // These are correct.
     Plain,
     GroupCommit,
@@ -85,7 +85,7 @@ impl Design {
     }
 
     /// Without a claim of progress.
-    pub fn model(self) -> Nodes<Replica> {
+    pub(super) fn model(self) -> Nodes<Replica> {
         Nodes::new(3, self)
             .with_controller::<Controller>()
             .with_log_invariants()
@@ -99,7 +99,7 @@ type Entry = (u32, Value);
 
 /// The first field is the epoch. Each decision of the controller begins a new one.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub enum Message {
+pub(super) enum Message {
     Decision(u32, Id, Set<Id>),
     Heartbeat(u32, bool),
     Propose(u32, Set<Id>),
@@ -178,7 +178,7 @@ impl Electing for Controller {
 }
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
-pub struct Replica {
+pub(super) struct Replica {
     epoch: u32,
     log: Vec<Entry>,
     hw: usize,

@@ -61,7 +61,7 @@ const SHARED: usize = 3;
 const CLOCK: usize = 4;
 
 impl Table {
-    pub fn random(dice: &mut Dice) -> Self {
+    pub(super) fn random(dice: &mut Dice) -> Self {
         Self {
             seed: dice.below(u32::MAX).into(),
             nodes: dice.pick(&[2, 2, 3]),
@@ -91,12 +91,12 @@ impl Table {
         self.random_of(inputs, all) == 0
     }
 
-    pub fn steps(&self) -> impl Iterator<Item = Step> + use<> {
+    pub(super) fn steps(&self) -> impl Iterator<Item = Step> + use<> {
         Step::all(0..self.nodes)
     }
 
     /// The state after a step, if it is enabled.
-    pub fn next(&self, mut state: State, step: Step) -> Option<State> {
+    pub(super) fn next(&self, mut state: State, step: Step) -> Option<State> {
         let (kind, node, shared) = match step {
             Step::Tick if state.clock < self.deadline => {
                 return Some(State { clock: state.clock + 1, ..state });
@@ -134,24 +134,29 @@ impl Table {
     }
 
     /// The condition of an invariant: mostly true.
-    pub fn holds(&self, number: u8, state: &State) -> bool {
+    pub(super) fn holds(&self, number: u8, state: &State) -> bool {
         state.clock < self.deadline
             || !self.one_in(self.rarity, [11, number, self.view(number, state)])
     }
 
     /// The condition of a property of steps: mostly true.
-    pub fn allows(&self, number: u8, before: &State, after: &State) -> bool {
+    pub(super) fn allows(&self, number: u8, before: &State, after: &State) -> bool {
         let inputs = [12, number, self.view(number, before), self.view(number, after)];
         after.clock < self.deadline || !self.one_in(self.rarity, inputs)
     }
 
     /// Condition number `which` of a property: a premise or a goal.
-    pub fn is(&self, which: u8, number: u8, state: &State) -> bool {
+    pub(super) fn is(&self, which: u8, number: u8, state: &State) -> bool {
         self.one_in(3, [13, which, number, self.view(number, state)])
     }
 
     /// The judgement of monitors that remember the last writer: a rare step is allowed only to that node.
-    pub fn judge(&self, writer: &mut Option<usize>, step: Step, after: &State) -> Option<bool> {
+    pub(super) fn judge(
+        &self,
+        writer: &mut Option<usize>,
+        step: Step,
+        after: &State,
+    ) -> Option<bool> {
         match step {
             Step::Write { node } => *writer = Some(node),
             Step::Read { node } if writer.is_some() => {
@@ -168,7 +173,7 @@ impl Table {
     }
 
     /// The fairness conditions: the steps of each, and whether it is strong.
-    pub fn conditions(&self) -> Vec<(Vec<Step>, bool)> {
+    pub(super) fn conditions(&self) -> Vec<(Vec<Step>, bool)> {
         let mut dice = Dice::new(self.seed, 0);
         let conditions = 0..dice.below(6);
         let condition = |_| {

@@ -39,7 +39,7 @@ pub(super) fn checkpoints(folder: &Path) -> (Checkpoint, Checkpoint) {
 }
 
 impl Options {
-    pub fn random(table: &Table, dice: &mut Dice) -> Self {
+    pub(super) fn random(table: &Table, dice: &mut Dice) -> Self {
         let reduction = dice.chance(1, 5);
         // Only a few properties let a reduction leave anything out.
         let reducible = reduction && dice.chance(4, 5);
@@ -67,7 +67,7 @@ impl Options {
     }
 
     /// The options that may change a result.
-    pub fn on_one_thread_in_memory(self) -> Self {
+    pub(super) fn on_one_thread_in_memory(self) -> Self {
         Self {
             fingerprint_bits: 128,
             threads: 1,
@@ -78,12 +78,12 @@ impl Options {
         }
     }
 
-    pub fn merges_renamed_states(&self) -> bool {
+    pub(super) fn merges_renamed_states(&self) -> bool {
         self.symmetry && !self.selection.contains_index(NOT_RENAMED)
     }
 
     /// Returns the result, and whether the exploration was resumed.
-    pub fn explore(self, table: &Table) -> (Explored<Table>, bool) {
+    pub(super) fn explore(self, table: &Table) -> (Explored<Table>, bool) {
         let folder = tempfile::tempdir().unwrap();
         let first = self.run(table, folder.path(), false);
         if first.extent != Extent::Interrupted || first.unsound.is_some() {

@@ -5,7 +5,7 @@ use highwater::{nodes::*, prelude::*};
 model! { pub struct Chain; }
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub struct Link {
+pub(super) struct Link {
     is_head: bool,
     /// `None` at the tail.
     next: Option<Id>,
@@ -68,6 +68,6 @@ impl LogNode for Link {
     }
 }
 
-pub fn model() -> Nodes<Link> {
+pub(super) fn model() -> Nodes<Link> {
     Nodes::new(3, Chain).with_log_invariants().except("stale-epoch-rejection", "the chain is fixed")
 }

@@ -45,7 +45,7 @@ impl Call {
 
 /// The judgement of a run.
 #[derive(Debug)]
-pub struct Judgement {
+pub(super) struct Judgement {
     /// The first clause of the contract that is broken.
     pub breach: Option<&'static str>,
     /// Whether each kind of request that clients made in recovery has succeeded.
@@ -55,7 +55,7 @@ pub struct Judgement {
 }
 
 /// Judges a run with its recovery; `None` if a picture has abbreviated an answer.
-pub fn judge<N: Node>(scenario: &Scenario<Nodes<N>>) -> Option<Judgement> {
+pub(super) fn judge<N: Node>(scenario: &Scenario<Nodes<N>>) -> Option<Judgement> {
     let Scenario { model, start, operations } = scenario;
     let steps = [operations.clone(), model.written_out_recovery_after(*start, operations)].concat();
     let (mut cluster, mut story, mut panel) =

@@ -10,7 +10,7 @@ model! { pub struct Gossip; }
 
 /// Tells the others a level of 1 or 2 when its timer fires. It saves each higher level, and syncs only 2.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub struct Peer {
+pub(super) struct Peer {
     level: u8,
     heard: Set<Id>,
 }

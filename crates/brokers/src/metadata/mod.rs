@@ -15,4 +15,4 @@ pub(super) use life::in_words;
 pub use life::{Life, Moment};
 pub(super) use policy::Policy;
 pub(super) use registry::Registry;
-pub use types::{RECORD_TYPES, RecordType};
+pub use types::RECORD_TYPES;

@@ -8,7 +8,7 @@ use highwater_brokers::Kind;
 const DAY_MS: i64 = 24 * 60 * 60 * 1000;
 
 /// Two replicas of `orders-0` with these logs, all committed.
-pub fn two(first: &[Vec<u8>], second: &[Vec<u8>]) -> Cluster {
+pub(crate) fn two(first: &[Vec<u8>], second: &[Vec<u8>]) -> Cluster {
     let cluster = Cluster::without_topics(2);
     cluster.write_log(1, "orders-0", first);
     cluster.write_log(2, "orders-0", second);
@@ -21,13 +21,13 @@ pub fn two(first: &[Vec<u8>], second: &[Vec<u8>]) -> Cluster {
 }
 
 /// Adds the topic's cleanup policy to the controller's log. Tombstones are kept for a day.
-pub fn set_policy(cluster: &Cluster, policy: &str) {
+pub(crate) fn set_policy(cluster: &Cluster, policy: &str) {
     let retention = metadata::topic_config("delete.retention.ms", Some(&DAY_MS.to_string()));
     configure(cluster, &[metadata::cleanup_policy(policy), retention], &[]);
 }
 
 /// Writes a controller's log with these settings before and after the creation of the partition.
-pub fn configure(cluster: &Cluster, before: &[Vec<u8>], after: &[Vec<u8>]) {
+pub(crate) fn configure(cluster: &Cluster, before: &[Vec<u8>], after: &[Vec<u8>]) {
     let partition = Partition { replicas: vec![1, 2], ..Partition::new(1, &[1, 2]) };
     let values = [&[metadata::topic(TOPIC)], before, &[partition.value()], after].concat();
     cluster.write_log(1, CONTROLLER_LOG, &metadata::log(&values));

@@ -2,9 +2,9 @@
 
 use crate::records::{Header, TIME_MS, record, unsigned};
 
-pub const TOPIC: [u8; 16] = [7; 16];
+pub(crate) const TOPIC: [u8; 16] = [7; 16];
 
-pub fn brokers(all: &[i32]) -> Vec<u8> {
+pub(crate) fn brokers(all: &[i32]) -> Vec<u8> {
     let numbers = all.iter().flat_map(|broker| broker.to_be_bytes());
     unsigned(all.len() as u64 + 1).into_iter().chain(numbers).collect()
 }
@@ -24,56 +24,56 @@ fn tagged(fields: &[(u64, Option<Vec<u8>>)]) -> Vec<u8> {
 }
 
 /// Encodes a record of this type and version.
-pub fn value(kind: u64, version: u64, fields: &[&[u8]]) -> Vec<u8> {
+pub(crate) fn value(kind: u64, version: u64, fields: &[&[u8]]) -> Vec<u8> {
     [&unsigned(1), &unsigned(kind), &unsigned(version), &fields.concat()[..]].concat()
 }
 
-pub fn topic(id: [u8; 16]) -> Vec<u8> {
+pub(crate) fn topic(id: [u8; 16]) -> Vec<u8> {
     named_topic("orders", id)
 }
 
-pub fn named_topic(name: &str, id: [u8; 16]) -> Vec<u8> {
+pub(crate) fn named_topic(name: &str, id: [u8; 16]) -> Vec<u8> {
     value(2, 0, &[&text(name), &id, &[0]])
 }
 
-pub fn topic_removed(id: [u8; 16]) -> Vec<u8> {
+pub(crate) fn topic_removed(id: [u8; 16]) -> Vec<u8> {
     value(9, 0, &[&id, &[0]])
 }
 
 /// Sets the cleanup policy of `orders`.
-pub fn cleanup_policy(policy: &str) -> Vec<u8> {
+pub(crate) fn cleanup_policy(policy: &str) -> Vec<u8> {
     topic_config("cleanup.policy", Some(policy))
 }
 
 /// Sets or resets a setting of `orders`.
-pub fn topic_config(name: &str, setting: Option<&str>) -> Vec<u8> {
+pub(crate) fn topic_config(name: &str, setting: Option<&str>) -> Vec<u8> {
     value(4, 0, &[&[2], &text("orders"), &text(name), &setting.map_or(vec![0], text), &[0]])
 }
 
 /// Sets a setting of a broker, or of the cluster if `broker` is empty.
-pub fn broker_config(broker: &str, name: &str, setting: &str) -> Vec<u8> {
+pub(crate) fn broker_config(broker: &str, name: &str, setting: &str) -> Vec<u8> {
     value(4, 0, &[&[4], &text(broker), &text(name), &text(setting), &[0]])
 }
 
-pub fn begin_transaction() -> Vec<u8> {
+pub(crate) fn begin_transaction() -> Vec<u8> {
     value(23, 0, &[&[0]])
 }
 
-pub fn end_transaction() -> Vec<u8> {
+pub(crate) fn end_transaction() -> Vec<u8> {
     value(24, 0, &[&[0]])
 }
 
-pub fn abort_transaction() -> Vec<u8> {
+pub(crate) fn abort_transaction() -> Vec<u8> {
     value(25, 0, &[&[0]])
 }
 
 /// Clears the eligible replicas of this topic, or of all topics if the name is empty.
-pub fn clear_eligible(topic: &str) -> Vec<u8> {
+pub(crate) fn clear_eligible(topic: &str) -> Vec<u8> {
     value(28, 0, &[&text(topic), &[0]])
 }
 
 /// Registers a broker.
-pub fn register(broker: i32, incarnation: u8, epoch: i64, version: u64) -> Vec<u8> {
+pub(crate) fn register(broker: i32, incarnation: u8, epoch: i64, version: u64) -> Vec<u8> {
     let is_migrating: &[u8] = if version >= 2 { &[0] } else { &[] };
     let fields: [&[u8]; 5] = [
         &broker.to_be_bytes(),
@@ -87,7 +87,7 @@ pub fn register(broker: i32, incarnation: u8, epoch: i64, version: u64) -> Vec<u
 
 /// The complete state of `orders-0`.
 #[derive(Clone)]
-pub struct Partition {
+pub(crate) struct Partition {
     pub topic: [u8; 16],
     pub replicas: Vec<i32>,
     pub isr: Vec<i32>,
@@ -98,17 +98,17 @@ pub struct Partition {
 
 impl Partition {
     /// A partition in its first epoch, on the brokers 1 to 3.
-    pub fn new(leader: i32, isr: &[i32]) -> Self {
+    pub(crate) fn new(leader: i32, isr: &[i32]) -> Self {
         let (isr, replicas) = (isr.to_vec(), vec![1, 2, 3]);
         Self { topic: TOPIC, replicas, isr, leader, leader_epoch: 0, eligible: Vec::new() }
     }
 
-    pub fn value(&self) -> Vec<u8> {
+    pub(crate) fn value(&self) -> Vec<u8> {
         self.value_of(2)
     }
 
     /// Encodes a version of the record. Since version 1, it has directories.
-    pub fn value_of(&self, version: u64) -> Vec<u8> {
+    pub(crate) fn value_of(&self, version: u64) -> Vec<u8> {
         let none = brokers(&[]);
         let numbers = [self.leader, self.leader_epoch, 0].map(i32::to_be_bytes).concat();
         let replicas = self.replicas.len();
@@ -132,7 +132,7 @@ impl Partition {
 
 /// Changed fields of `orders-0`.
 #[derive(Clone, Copy, Default)]
-pub struct Change<'c> {
+pub(crate) struct Change<'c> {
     pub isr: Option<&'c [i32]>,
     pub leader: Option<i32>,
     pub replicas: Option<&'c [i32]>,
@@ -144,11 +144,11 @@ pub struct Change<'c> {
 }
 
 impl Change<'_> {
-    pub fn value(&self) -> Vec<u8> {
+    pub(crate) fn value(&self) -> Vec<u8> {
         self.value_of(2)
     }
 
-    pub fn value_of(&self, version: u64) -> Vec<u8> {
+    pub(crate) fn value_of(&self, version: u64) -> Vec<u8> {
         let fields = tagged(&[
             (0, self.isr.map(brokers)),
             (1, self.leader.map(|leader| leader.to_be_bytes().to_vec())),
@@ -163,7 +163,7 @@ impl Change<'_> {
 }
 
 /// A batch for each value, from this offset on, with timestamps one minute apart.
-pub fn log_from(start: i64, epoch: i32, values: &[Vec<u8>]) -> Vec<Vec<u8>> {
+pub(crate) fn log_from(start: i64, epoch: i32, values: &[Vec<u8>]) -> Vec<Vec<u8>> {
     let batch = |(value, offset): (&Vec<u8>, i64)| {
         let header = Header::new(offset, epoch, 1);
         let header = Header { time_ms: TIME_MS + 60_000 * offset, ..header };
@@ -172,6 +172,6 @@ pub fn log_from(start: i64, epoch: i32, values: &[Vec<u8>]) -> Vec<Vec<u8>> {
     values.iter().zip(start..).map(batch).collect()
 }
 
-pub fn log(values: &[Vec<u8>]) -> Vec<Vec<u8>> {
+pub(crate) fn log(values: &[Vec<u8>]) -> Vec<Vec<u8>> {
     log_from(0, 1, values)
 }

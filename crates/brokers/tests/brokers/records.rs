@@ -1,10 +1,10 @@
 //! Encodes record batches in Kafka's format (its documentation, "Message Format").
 
 /// When the logs of a test begin, in milliseconds since 1970.
-pub const TIME_MS: i64 = 1_767_268_800_000;
+pub(crate) const TIME_MS: i64 = 1_767_268_800_000;
 
 /// Encodes a number with seven bits per byte, as Kafka's protocol does for lengths and tags.
-pub fn unsigned(mut number: u64) -> Vec<u8> {
+pub(crate) fn unsigned(mut number: u64) -> Vec<u8> {
     let mut bytes = Vec::new();
     while number >= 0x80 {
         bytes.push(number as u8 | 0x80);
@@ -19,7 +19,7 @@ fn signed(number: i64) -> Vec<u8> {
 }
 
 /// Encodes a record. `delta` is its offset relative to the first record of the batch.
-pub fn record(delta: i64, key: Option<&[u8]>, value: Option<&[u8]>) -> Vec<u8> {
+pub(crate) fn record(delta: i64, key: Option<&[u8]>, value: Option<&[u8]>) -> Vec<u8> {
     let field = |bytes: Option<&[u8]>| match bytes {
         Some(bytes) => [&signed(bytes.len() as i64), bytes].concat(),
         None => signed(-1),
@@ -30,7 +30,7 @@ pub fn record(delta: i64, key: Option<&[u8]>, value: Option<&[u8]>) -> Vec<u8> {
 
 /// The header fields of a batch.
 #[derive(Clone, Copy)]
-pub struct Header {
+pub(crate) struct Header {
     pub base_offset: i64,
     pub epoch: i32,
     pub records: i32,
@@ -42,7 +42,7 @@ pub struct Header {
 }
 
 impl Header {
-    pub fn new(base_offset: i64, epoch: i32, records: i32) -> Self {
+    pub(crate) fn new(base_offset: i64, epoch: i32, records: i32) -> Self {
         let last_delta = records - 1;
         Self {
             base_offset,
@@ -56,7 +56,7 @@ impl Header {
     }
 
     /// The batch with this content after its header. The checksum covers everything after itself.
-    pub fn with(self, content: &[u8]) -> Vec<u8> {
+    pub(crate) fn with(self, content: &[u8]) -> Vec<u8> {
         let mut covered = Vec::new();
         covered.extend(self.attributes.to_be_bytes());
         covered.extend(self.last_delta.to_be_bytes());
@@ -76,12 +76,12 @@ impl Header {
 }
 
 /// A batch with this number of records and any content.
-pub fn batch(base_offset: i64, epoch: i32, records: i32, content: &[u8]) -> Vec<u8> {
+pub(crate) fn batch(base_offset: i64, epoch: i32, records: i32, content: &[u8]) -> Vec<u8> {
     Header::new(base_offset, epoch, records).with(content)
 }
 
 /// A batch of one record with a key; a record without a value deletes the key.
-pub fn keyed(offset: i64, key: &str, value: Option<&str>) -> Vec<u8> {
+pub(crate) fn keyed(offset: i64, key: &str, value: Option<&str>) -> Vec<u8> {
     let value = value.map(str::as_bytes);
     Header::new(offset, 0, 1).with(&record(0, Some(key.as_bytes()), value))
 }

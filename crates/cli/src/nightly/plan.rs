@@ -63,14 +63,14 @@ pub(crate) struct Plan<'p, M: Checked> {
 
 impl<M: Checked> Plan<'_, M> {
     /// The model with the widest bounds.
-    pub fn widest(&self) -> &M {
+    pub(crate) fn widest(&self) -> &M {
         self.wider.as_ref().map_or(&self.model, |(wider, _)| wider)
     }
 }
 
 /// The result of replaying a scenario file.
 #[derive(Clone, Debug)]
-pub struct Replayed {
+pub(crate) struct Replayed {
     /// Whether the run ended as the file expects (by default, clean); `None` if it is undecided.
     pub is_as_expected: Option<bool>,
     /// The run as readable text.
@@ -79,7 +79,7 @@ pub struct Replayed {
 
 /// The configuration of fuzzing.
 #[derive(Clone, Debug)]
-pub struct FuzzPlan {
+pub(crate) struct FuzzPlan {
     /// The folder of the fuzz crate.
     pub project: PathBuf,
     /// The folder of the corpora, one for each target.
@@ -89,7 +89,7 @@ pub struct FuzzPlan {
 /// A fatal error of a nightly run: the file and the reason.
 #[derive(Debug, thiserror::Error)]
 #[error("{}: {error}", .file.display())]
-pub struct NightlyError {
+pub(crate) struct NightlyError {
     /// The file or folder.
     pub file: PathBuf,
     /// The error.

@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 /// The format of a nightly run's JSON.
-pub const NIGHTLY_FORMAT: &str = "highwater-nightly/1";
+pub(crate) const NIGHTLY_FORMAT: &str = "highwater-nightly/1";
 
 /// Maximum number of shards of a run.
 const SHARDS_MAX: u64 = 1_000;

@@ -81,7 +81,7 @@ impl NightlyFinding {
     }
 
     /// The finding as Markdown with its scenario, for readers without access to the file.
-    pub fn markdown_with_scenario(&self) -> String {
+    pub(crate) fn markdown_with_scenario(&self) -> String {
         let Some(scenario) = self.scenario.as_ref().map(by_lines) else { return self.markdown() };
         if scenario.len() > SCENARIO_MAX {
             return self.markdown() + "\nThe scenario is too long for this page; take its file.\n";

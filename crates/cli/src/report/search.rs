@@ -15,7 +15,7 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 /// The format of a search's JSON.
-pub const SEARCH_FORMAT: &str = "highwater-search/1";
+pub(crate) const SEARCH_FORMAT: &str = "highwater-search/1";
 
 /// A finished search. For the same seed and sequences, only `timing` varies, even if the search was split into shards
 /// and merged.

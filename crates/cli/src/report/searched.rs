@@ -20,7 +20,7 @@ pub struct Searched {
 
 impl Searched {
     /// The totals of one nightly run.
-    pub fn in_a_night(tally: &Tally) -> Self {
+    pub(crate) fn in_a_night(tally: &Tally) -> Self {
         let Tally { sequences, halted, seen, .. } = tally;
         Self { nights: 1, sequences: *sequences, halted: *halted, seen: seen.clone() }
     }

@@ -1,8 +1,7 @@
 //! Pages about coverage, made from the JSON output of commands.
 
+use crate::report::SearchResult;
 use crate::report::coverage::{Coverage, Named, OperationCounts};
-use crate::report::summary::Label;
-use crate::report::{SearchResult, Summary};
 use highwater_base::sort;
 use highwater_base::text::counted;
 use highwater_render::{Bar, Cell, Survey};
@@ -10,7 +9,7 @@ use serde_json::Value;
 
 /// The page of a finding.
 #[derive(Clone, Debug)]
-pub struct FindingPage {
+pub(crate) struct FindingPage {
     /// The name of the finding.
     pub name: String,
     /// The path of its page, relative to the other pages.
@@ -20,7 +19,7 @@ pub struct FindingPage {
 }
 
 /// The coverage of a search: operations and their outcomes, properties, branches of the protocol, and findings.
-pub fn of_search(result: &SearchResult, pages: &[FindingPage]) -> String {
+pub(crate) fn of_search(result: &SearchResult, pages: &[FindingPage]) -> String {
     let mut survey = Survey::new("Search coverage", "search");
     survey.links("Found", pages.iter().map(|one| (&*one.name, &*one.page)));
     add_coverage(&mut survey, &Coverage::read(&result.coverage));
@@ -88,32 +87,6 @@ pub(super) fn add_coverage(survey: &mut Survey, coverage: &Coverage) {
     );
 }
 
-/// The coverage of an exploration: levels, tested properties, and untested ones.
-pub fn of_exploration(result: &Value, pages: &[FindingPage]) -> String {
-    let [verdict, model, rules, bounds, configuration] =
-        ["verdict", "model", "rules", "bounds", "configuration"].map(|name| words(&result[name]));
-    let distinct = result["distinct"].as_u64().unwrap_or(0);
-    let bounds = if bounds.is_empty() { String::new() } else { format!("; bounds: {bounds}") };
-    let lead = format!(
-        "{verdict}: {model} {rules}, {}, {} generated; {configuration}{bounds}",
-        counted(distinct, "distinct state"),
-        result["generated"],
-    );
-    let mut summary = Summary::new(lead);
-    for (field, label) in [
-        ("never_seen", Label::NeverSatisfied),
-        ("not_tested", Label::NotTested),
-        ("undecided", Label::Undecided),
-        ("not_checked", Label::NotChecked),
-        ("left_out", Label::LeftOut),
-        ("never_applied", Label::NeverApplied),
-    ] {
-        let names: Vec<_> = result[field].as_array().into_iter().flatten().map(words).collect();
-        summary.names(label, &names, None);
-    }
-    summary.page(counts_of_exploration(result, pages))
-}
-
 pub(super) fn counts_of_exploration(result: &Value, pages: &[FindingPage]) -> Survey {
     let mut survey = Survey::new("Exploration coverage", "exploration");
     survey.links("Found", pages.iter().map(|one| (&*one.name, &*one.page)));
@@ -145,7 +118,7 @@ pub(super) fn counts_of_exploration(result: &Value, pages: &[FindingPage]) -> Su
 }
 
 /// The property that detects the absence of each rule. `pages` has the page of each rule's shortest scenario.
-pub fn of_ablation(title: &str, result: &Value, pages: &[FindingPage]) -> String {
+pub(crate) fn of_ablation(title: &str, result: &Value, pages: &[FindingPage]) -> String {
     let rules: Vec<_> = result["guards"].as_array().into_iter().flatten().collect();
     let caught = rules.iter().filter(|rule| rule["caught_by"].is_string()).count();
     let lead = format!("{title}: the absence of {caught} of {} rules is caught", rules.len());

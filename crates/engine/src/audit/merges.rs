@@ -55,7 +55,7 @@ pub(super) struct Merges<'a> {
 }
 
 impl<'a> Merges<'a> {
-    pub fn new(space: &'a dyn Space, budget: Budget) -> Self {
+    pub(super) fn new(space: &'a dyn Space, budget: Budget) -> Self {
         Self {
             space,
             budget,
@@ -73,7 +73,7 @@ impl<'a> Merges<'a> {
     }
 
     /// Adds a sampled state and its successors. Each one adds to the budget, so that it lasts to the last level.
-    pub fn add(&mut self, state: &Visited, expansion: Expansion) -> Result<(), String> {
+    pub(super) fn add(&mut self, state: &Visited, expansion: Expansion) -> Result<(), String> {
         self.bytes_left += self.budget.bytes_per_state;
         self.steps_left += expansion.steps.len() as isize + 4;
         if !self.representatives.contains_key(&state.identity) {
@@ -84,14 +84,14 @@ impl<'a> Merges<'a> {
     }
 
     /// Spends the rest of the budget.
-    pub fn finish(mut self) -> Result<(), String> {
+    pub(super) fn finish(mut self) -> Result<(), String> {
         self.steps_left += self.budget.steps_at_end;
         self.bytes_left += self.budget.steps_at_end;
         self.compare_pending()
     }
 
     /// Keeps a state if it is the first with its identity, or a duplicate.
-    pub fn visit(&mut self, state: Visited) -> Result<(), String> {
+    pub(super) fn visit(&mut self, state: Visited) -> Result<(), String> {
         if self.representatives.len() + self.compared.len() > self.budget.states_max {
             self.representatives.clear();
             self.compared.clear();

@@ -12,7 +12,7 @@ mod sample;
 pub(crate) use expansion::{
     Arrival, Audited, Effect, NOT_REPEATABLE, changed_by_refusal, same_identity,
 };
-pub use sample::Batch;
+pub(crate) use sample::Batch;
 pub(crate) use sample::Sample;
 
 use crate::audit::expansion::{Expansion, Space, Visited, not_deterministic};

@@ -62,7 +62,7 @@ pub(crate) struct Sample<'s> {
 
 impl<'s> Sample<'s> {
     /// The sample of an exploration with these numbers of states by level, and this number of steps.
-    pub fn of(widths: &'s [u64], steps: u64) -> Self {
+    pub(crate) fn of(widths: &'s [u64], steps: u64) -> Self {
         let states: u64 = widths.iter().sum();
         let level_min = (steps > STEPS_MAX).then(|| {
             let within_steps = u128::from(states) * u128::from(STEPS_MAX) / u128::from(steps);
@@ -72,12 +72,12 @@ impl<'s> Sample<'s> {
     }
 
     /// Number of audited states.
-    pub fn states(&self) -> u64 {
+    pub(crate) fn states(&self) -> u64 {
         self.widths.iter().map(|&width| self.states_of(width)).sum()
     }
 
     /// Number of batches.
-    pub fn batches(&self) -> usize {
+    pub(crate) fn batches(&self) -> usize {
         self.widths.iter().map(|&width| self.windows_of(width)).max().unwrap_or(0) as usize
     }
 
@@ -92,7 +92,7 @@ impl<'s> Sample<'s> {
 
     /// The states of a level that belong to a batch. The windows lie in equal parts of the level, each at a
     /// pseudo-random position.
-    pub fn window(&self, level: usize, batch: usize) -> Range<usize> {
+    pub(crate) fn window(&self, level: usize, batch: usize) -> Range<usize> {
         let width = self.widths[level];
         let windows = self.windows_of(width);
         let batch = batch as u64;
@@ -113,7 +113,7 @@ impl<'s> Sample<'s> {
     /// The batch with this number. `origins` receives a level and some of its states in ascending order, and returns
     /// the parent of each and the index of its operation. `renamings` is the number of encodings in each identity,
     /// which multiplies the time of a step.
-    pub fn batch<E>(
+    pub(crate) fn batch<E>(
         &self,
         number: usize,
         renamings: usize,

@@ -25,7 +25,7 @@ const LOOKED_UP_AGAIN: usize = 16;
 
 /// A violation, and its position.
 #[derive(Clone, Debug)]
-pub struct Hit {
+pub(super) struct Hit {
     /// The number of the state in its level.
     pub(super) state: usize,
     /// The operation that violates the property; `None` if the state itself does.

@@ -31,7 +31,7 @@ impl Fingerprint {
 
     /// The first `bits` of two words.
     #[inline]
-    pub const fn from_words(high: u64, low: u64, bits: u32) -> Self {
+    pub(crate) const fn from_words(high: u64, low: u64, bits: u32) -> Self {
         if bits <= 64 {
             Self { high: high & u64::MAX << (64 - bits), low: 0 }
         } else {

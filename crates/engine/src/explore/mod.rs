@@ -46,13 +46,10 @@ pub use bounds::Used;
 pub use bounds::{BadBounds, Bounds};
 pub use certify::{Certificate, certify};
 pub use checkpoint::{Checkpoint, CheckpointError};
-pub use collisions::Collisions;
 pub use counterexample::Counterexample;
 pub use counts::Counts;
 pub(crate) use disk::Journal;
 pub use error::Trouble;
-#[doc(hidden)]
-pub use expand::Expanded;
 #[doc(hidden)]
 pub use expander::{Expand, Expander, Work};
 #[doc(hidden)]

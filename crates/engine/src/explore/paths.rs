@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use std::ops::Range;
 
 /// The index of an operation among those offered in a state.
-pub type Choice = u16;
+pub(super) type Choice = u16;
 
 /// No operation has this index.
 pub(super) const NO_CHOICE: Choice = Choice::MAX;
@@ -25,7 +25,7 @@ pub(super) struct Position {
 /// The paths to consecutive states of a level, as a block that stands alone. The first step of a path selects an
 /// initial state or a state of the anchor; the others are operations.
 #[derive(Clone, Default, Debug)]
-pub struct Paths {
+pub(crate) struct Paths {
     /// The numbers of the states in their level.
     pub(super) states: Range<usize>,
     /// Steps of each path.

@@ -14,7 +14,7 @@ mod marks;
 mod segment;
 mod shape;
 
-pub use marks::Marks;
+pub(super) use marks::Marks;
 
 use crate::explore::fingerprint::Fingerprint;
 use crate::explore::routed::Routed;
@@ -24,9 +24,9 @@ use shape::Size;
 use std::ops::Range;
 
 /// Number of fingerprint bits that select a part. Parts are marked, and read from disk, by one thread each.
-pub const PART_BITS: u32 = 4;
+pub(crate) const PART_BITS: u32 = 4;
 /// Number of parts.
-pub const PARTS: usize = 1 << PART_BITS;
+pub(super) const PARTS: usize = 1 << PART_BITS;
 
 /// Number of fingerprints from which a table is large.
 const LARGE: usize = 1 << 24;
@@ -48,7 +48,7 @@ pub struct Table {
 }
 
 /// Fingerprints in ascending order.
-pub type Sorted<'t> = Box<dyn Iterator<Item = Fingerprint> + Send + 't>;
+pub(crate) type Sorted<'t> = Box<dyn Iterator<Item = Fingerprint> + Send + 't>;
 
 /// Slots of up to 8 bytes, or of up to 16.
 #[derive(Debug)]
@@ -116,11 +116,6 @@ impl Table {
         })
     }
 
-    /// Whether the table contains all these fingerprints.
-    pub fn contains_all(&self, fingerprints: &[Fingerprint]) -> bool {
-        self.lacking(fingerprints).is_empty()
-    }
-
     /// The fingerprints that the table does not contain.
     pub fn lacking(&self, fingerprints: &[Fingerprint]) -> Vec<Fingerprint> {
         let mut lacking = Vec::new();
@@ -158,7 +153,7 @@ impl Table {
     }
 
     /// Empty marks for a part (see [`Fingerprint::part`]), valid until the next insertion.
-    pub fn no_marks(&self, part: usize) -> Marks {
+    pub(crate) fn no_marks(&self, part: usize) -> Marks {
         let part = self.segments_of(part);
         with_segments!(&self.segments, all => Marks::none(all[part].iter().map(Segment::slots)))
     }
@@ -173,7 +168,7 @@ impl Table {
     }
 
     /// Whether each fingerprint is marked. `marks` has one element for each part.
-    pub fn are_marked(&self, fingerprints: &[Fingerprint], marks: &[Marks]) -> Vec<bool> {
+    pub(crate) fn are_marked(&self, fingerprints: &[Fingerprint], marks: &[Marks]) -> Vec<bool> {
         let mut are_marked = Vec::with_capacity(fingerprints.len());
         self.look_up(fingerprints, |one, segment, slot| {
             let marks = &marks[one.part(PART_BITS)];
@@ -186,26 +181,6 @@ impl Table {
     pub fn insert(&mut self, fingerprint: Fingerprint) -> bool {
         let (segment, rest) = split(fingerprint, self.segment_bits);
         with_segments!(&mut self.segments, all => all[segment].insert(rest))
-    }
-
-    /// Inserts `of(item)` for each item. `items` returns lists of the items that belong to a part. Returns the new
-    /// items by part, without repetitions.
-    pub fn insert_all<'i, T, I>(
-        &mut self,
-        items: impl Fn(usize) -> I + Sync,
-        of: impl Fn(&T) -> Fingerprint + Sync,
-    ) -> Vec<Vec<T>>
-    where
-        T: Copy + Send + Sync + 'i,
-        I: Iterator<Item = &'i [T]>,
-    {
-        let lists: Vec<_> =
-            (0..PARTS).map(|part| items(part).flatten().map(&of).collect()).collect();
-        let new = self.insert_in_order(&lists).into_iter().enumerate().map(|(part, answers)| {
-            let all = items(part).flatten().zip(answers);
-            all.filter(|&(_, is_new)| is_new).map(|(item, _)| *item).collect()
-        });
-        new.collect()
     }
 
     /// Inserts the fingerprints of all lists in order, on all threads. Returns for each whether it is new.
@@ -237,12 +212,12 @@ impl Table {
     }
 
     /// All fingerprints of a part, in ascending order.
-    pub fn sorted_of(&self, part: usize) -> Sorted<'_> {
+    pub(crate) fn sorted_of(&self, part: usize) -> Sorted<'_> {
         self.sorted_where(part, |_, _| true)
     }
 
     /// All unmarked fingerprints, in ascending order.
-    pub fn sorted_without<'t>(
+    pub(crate) fn sorted_without<'t>(
         &'t self,
         marks: &'t [Marks],
     ) -> impl Iterator<Item = Fingerprint> + 't {

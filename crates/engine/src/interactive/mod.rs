@@ -9,8 +9,8 @@ mod offer;
 
 pub use check::{Check, checks};
 pub use goal::{Goal, statements};
-pub use look_ahead::{Ahead, Way, look_ahead};
-pub use offer::{Offer, offers};
+pub use look_ahead::{Ahead, look_ahead};
+pub use offer::offers;
 
 use crate::model::Checked;
 use crate::panel::Panel;

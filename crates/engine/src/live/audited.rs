@@ -12,7 +12,7 @@ use std::fmt;
 
 impl<M: Liveness> Steps<'_, M> {
     /// Audits the states that were found with this number of steps. Returns the first broken requirement.
-    pub fn audit(&self, store: &StateStore<'_, M>, steps: usize) -> Option<String> {
+    pub(super) fn audit(&self, store: &StateStore<'_, M>, steps: usize) -> Option<String> {
         if self.model.overlooks().is_some() {
             return None;
         }

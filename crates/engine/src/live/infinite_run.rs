@@ -28,12 +28,12 @@ const STEPS_MAX: usize = 10_000;
 impl<M: Liveness> InfiniteRun<M> {
     /// Returns `None` if a limit of the model ends the run, no state repeats, or the cycle is not fair (an operation
     /// that fairness requires is enabled again and again, but never taken).
-    pub fn of(scenario: &Scenario<M>, fairness: &[Fairness<M>]) -> Option<Self> {
+    pub(super) fn of(scenario: &Scenario<M>, fairness: &[Fairness<M>]) -> Option<Self> {
         Self::of_while(scenario, fairness, &|| true)
     }
 
     /// Like [`Self::of`], but gives up when `proceed` returns false.
-    pub fn of_while(
+    pub(crate) fn of_while(
         scenario: &Scenario<M>,
         fairness: &[Fairness<M>],
         proceed: &dyn Fn() -> bool,
@@ -108,7 +108,7 @@ impl<M: Liveness> InfiniteRun<M> {
     }
 
     /// Whether the promise was tested, and the first object for which it is broken.
-    pub fn judge(&self, promise: usize) -> (bool, Option<usize>) {
+    pub(super) fn judge(&self, promise: usize) -> (bool, Option<usize>) {
         let Promise { kind, .. } = &M::PROMISES[promise];
         let place = first_object::<M>(promise);
         let objects = 0..M::PROMISES[promise].objects();
@@ -140,7 +140,7 @@ impl<M: Liveness> InfiniteRun<M> {
     }
 
     /// Converts the run to a lasso, for one object of a promise.
-    pub fn into_lasso(mut self, object: usize) -> Lasso<M> {
+    pub(crate) fn into_lasso(mut self, object: usize) -> Lasso<M> {
         let cycle = self.operations.split_off(self.stem);
         Lasso { thing: object, start: self.start, stem: self.operations, cycle }
     }

@@ -1,7 +1,7 @@
 //! Decides whether a promise is kept, or broken by a lasso.
 
 use crate::live::graph::Graph;
-use crate::live::lasso::{Asked, Interrupted, Step, cycle, fair_component_while, shortest_path};
+use crate::live::lasso::{Asked, Interrupted, Step, cycle, fair_component, shortest_path};
 use crate::live::promise::{Kind, Liveness, first_object, step_bit};
 use crate::live::states::StateGraph;
 use crate::model::Model;
@@ -102,7 +102,7 @@ fn judge_of<M: Liveness>(
         obligations.into_iter().filter(|&state| !for_ever || is_missing(state)).collect();
     let allowed = |state: u32| !for_ever || is_missing(state);
     let reached = reached(&states.graph, &obligations, &allowed);
-    let component = fair_component_while(
+    let component = fair_component(
         &states.graph,
         required,
         &|state| reached[state as usize] && !states.cut.contains(&state),

@@ -23,18 +23,8 @@ pub(super) struct Interrupted;
 
 /// A component in which a fair behaviour can remain for ever. All its states satisfy `is_allowed`, and at least one
 /// satisfies `is_accepting`. If there are several such components, the one with the lowest state number is chosen.
-pub fn fair_component(
-    graph: &Graph,
-    required: Asked,
-    is_allowed: &dyn Fn(u32) -> bool,
-    is_accepting: &dyn Fn(u32) -> bool,
-) -> Option<Vec<u32>> {
-    let found = fair_component_while(graph, required, is_allowed, is_accepting, &|| true);
-    found.unwrap_or_else(|Interrupted| unreachable!("this search cannot be interrupted"))
-}
-
-/// Like [`fair_component`], until `proceed` returns false.
-pub(super) fn fair_component_while(
+/// The search ends when `proceed` returns false.
+pub(super) fn fair_component(
     graph: &Graph,
     required: Asked,
     is_allowed: &dyn Fn(u32) -> bool,

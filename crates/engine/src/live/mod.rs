@@ -27,7 +27,7 @@ pub use fair::{Fairness, Strength, strongly, weakly};
 pub use graph::{Edge, Graph};
 pub use judge::{Judged, Lasso, judge};
 #[doc(hidden)]
-pub use lasso::{Asked, fair_component};
+pub use lasso::Asked;
 pub use outcome::Kept;
 #[doc(hidden)]
 pub use outcome::names_of;

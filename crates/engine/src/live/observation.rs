@@ -35,14 +35,14 @@ pub(super) struct StepRecord {
 
 impl Piece {
     /// The observations of a state, if present: its conditions, whether it lies beyond the bounds, and its steps.
-    pub fn of(&self, state: usize) -> Option<(u64, bool, &[StepRecord])> {
+    pub(super) fn of(&self, state: usize) -> Option<(u64, bool, &[StepRecord])> {
         let &StateRecord { conditions, is_cut, steps: end } = self.states.get(state)?;
         let begin = state.checked_sub(1).map_or(0, |before| self.states[before].steps);
         Some((conditions, is_cut, &self.steps[begin..end]))
     }
 
     /// Appends the encoding: identities in full, all other numbers in a variable length, because most are small.
-    pub fn write(&self, bytes: &mut Vec<u8>) {
+    pub(super) fn write(&self, bytes: &mut Vec<u8>) {
         let mut begin = 0;
         for &StateRecord { conditions, is_cut, steps: end } in &self.states {
             put(bytes, conditions);
@@ -57,7 +57,7 @@ impl Piece {
     }
 
     /// Decodes one or several pieces. `None` if the bytes are something else.
-    pub fn read(mut bytes: &[u8]) -> Option<Self> {
+    pub(super) fn read(mut bytes: &[u8]) -> Option<Self> {
         let mut piece = Self::default();
         while !bytes.is_empty() {
             let conditions = take(&mut bytes)?;

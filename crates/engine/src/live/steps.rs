@@ -29,7 +29,7 @@ impl<M: Liveness> Steps<'_, M> {
     ///
     /// # Errors
     /// The model panics, or breaks its contract.
-    pub fn observe(
+    pub(super) fn observe(
         &self,
         store: &StateStore<'_, M>,
         states: impl Iterator<Item = usize>,
@@ -83,7 +83,7 @@ impl<M: Liveness> Steps<'_, M> {
     }
 
     /// Applies an allowed operation to a copy of `before`. `None` if it is refused, and so is no step.
-    pub fn take(
+    pub(super) fn take(
         &self,
         before: &M::State,
         (state, used): &mut (M::State, Used),

@@ -42,22 +42,22 @@ impl<M: Model> Default for PathCache<M> {
 }
 
 impl<'m, M: Model> StateStore<'m, M> {
-    pub fn new(model: &'m M, bounds: &'m Bounds) -> Self {
+    pub(super) fn new(model: &'m M, bounds: &'m Bounds) -> Self {
         let (identities, steps, anchor) = Default::default();
         Self { model, bounds, identities, numbers: HashTable::new(), steps, anchor }
     }
 
-    pub fn len(&self) -> usize {
+    pub(super) fn len(&self) -> usize {
         self.steps.len()
     }
 
     /// Whether this is the state with that number.
-    pub fn is(&self, number: usize, state: &M::State, used: &Used) -> bool {
+    pub(super) fn is(&self, number: usize, state: &M::State, used: &Used) -> bool {
         self.identities[number] == identity_of(self.model, state, used, &mut Words::default())
     }
 
     /// The number of the first state of each depth, and the number of all states.
-    pub fn levels(&self) -> Vec<usize> {
+    pub(super) fn levels(&self) -> Vec<usize> {
         let mut starts = vec![0];
         for (number, &(before, _)) in self.steps.iter().enumerate() {
             if before != NONE && before as usize >= starts[starts.len() - 1] {
@@ -69,14 +69,14 @@ impl<'m, M: Model> StateStore<'m, M> {
     }
 
     /// The predecessor of a state, if it has one, and the index of the operation or the initial state.
-    pub fn origin(&self, number: usize) -> (Option<usize>, u32) {
+    pub(super) fn origin(&self, number: usize) -> (Option<usize>, u32) {
         let (before, place) = self.steps[number];
         ((before != NONE).then_some(before as usize), place)
     }
 
     /// Keeps these states, so that paths need not be followed from the start, which takes time that is quadratic in
     /// the depth. All later states must be reached through them.
-    pub fn anchor_at(&mut self, states: Range<usize>) {
+    pub(crate) fn anchor_at(&mut self, states: Range<usize>) {
         let first = states.start as u32;
         let mut path = PathCache::default();
         self.anchor = (first, states.map(|one| self.rebuild(one as u32, &mut path)).collect());
@@ -87,13 +87,13 @@ impl<'m, M: Model> StateStore<'m, M> {
     }
 
     /// The number of an initial state.
-    pub fn begin(&mut self, state: &M::State, place: usize) -> u32 {
+    pub(super) fn begin(&mut self, state: &M::State, place: usize) -> u32 {
         let identity = identity_of(self.model, state, &Used::default(), &mut Words::default());
         self.number_of(identity, (NONE, place as u32))
     }
 
     /// The number of the state that a step from state number `before` leads to.
-    pub fn step(&mut self, identity: Identity, before: u32, place: u32) -> u32 {
+    pub(super) fn step(&mut self, identity: Identity, before: u32, place: u32) -> u32 {
         self.number_of(identity, (before, place))
     }
 
@@ -113,7 +113,11 @@ impl<'m, M: Model> StateStore<'m, M> {
     }
 
     /// Rebuilds the state with that number, and the used part of the bounds.
-    pub fn rebuild(&self, number: u32, PathCache(path): &mut PathCache<M>) -> (M::State, Used) {
+    pub(crate) fn rebuild(
+        &self,
+        number: u32,
+        PathCache(path): &mut PathCache<M>,
+    ) -> (M::State, Used) {
         let before = |&number: &u32| {
             let before = self.steps[number as usize].0;
             (before != NONE && self.anchored(number).is_none()).then_some(before)

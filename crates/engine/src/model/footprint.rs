@@ -42,7 +42,7 @@ impl Places {
 
     /// Whether this set contains all of `other`.
     #[inline]
-    pub const fn contain(self, other: Self) -> bool {
+    pub(crate) const fn contain(self, other: Self) -> bool {
         other.0 & !self.0 == 0
     }
 }

@@ -96,7 +96,7 @@ impl EventKind {
         ..Self::new("message_duplicated", "message {} will arrive twice")
     };
     /// A message will arrive at another tick.
-    pub const MOVED: Self = Self {
+    pub(crate) const MOVED: Self = Self {
         labels: &["due at {1}"],
         ..Self::new("message_moved", "message {} is due at tick {} now")
     };

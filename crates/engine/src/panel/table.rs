@@ -21,7 +21,7 @@ pub(super) fn rows(parts: &[Part]) -> Vec<(String, String)> {
 
 /// A part of a value.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Part {
+pub(super) struct Part {
     /// The field name or key, which can itself consist of parts.
     pub(super) name: Option<String>,
     /// The opening, such as `Prepared(`, or the whole text if nothing is nested.

@@ -26,6 +26,7 @@ pub trait Properties: Model {
 
 /// An applied operation, with the states before and after it.
 #[derive(Debug)]
+#[non_exhaustive]
 pub struct Transition<'s, M: Model> {
     /// The state before.
     pub before: &'s M::State,

@@ -10,7 +10,7 @@ use highwater_types::{Findings, PropertyId};
 use std::cell::{Cell, RefCell};
 
 /// The limit that ends such a run.
-pub const ENDED: &str = "the rest of its recovery is left out, because of the violation";
+pub(crate) const ENDED: &str = "the rest of its recovery is left out, because of the violation";
 
 /// Number of steps that a slow model takes after a violation. They often show a graver one, such as a lost write.
 const BRIEF_STEPS: u32 = 1000;

@@ -68,6 +68,7 @@ impl Failure {
 
 /// The result of a run.
 #[derive(Clone, PartialEq, Debug)]
+#[non_exhaustive]
 pub struct Verdict {
     /// The first violation of each violated property, in the order in which they showed.
     pub failures: Vec<Failure>,

@@ -11,6 +11,7 @@ use std::path::{Path, PathBuf};
 /// An error in a file.
 #[derive(Debug, thiserror::Error)]
 #[error("{}: {place}{reason}", printable(&.file.to_string_lossy()))]
+#[non_exhaustive]
 pub struct ScenarioError {
     /// The file, or `standard input`.
     pub file: PathBuf,

@@ -16,7 +16,7 @@ pub struct Location {
 
 impl Location {
     /// The place of byte `index` of `bytes`.
-    pub fn of_byte(bytes: &[u8], index: usize) -> Self {
+    pub(crate) fn of_byte(bytes: &[u8], index: usize) -> Self {
         let before = &bytes[..index.min(bytes.len())];
         let line = before.iter().filter(|&&byte| byte == b'\n').count() + 1;
         let column = before.iter().rev().take_while(|&&byte| byte != b'\n').count() + 1;

@@ -1,6 +1,6 @@
 //! Generates random sequences of a model's operations.
 
-use crate::model::{Checked, Fixed, Kind, Model, Operation, Parameter, Scope};
+use crate::model::{Checked, Fixed, Kind, Model, Parameter, Scope};
 use crate::run::Scenario;
 use crate::search::{Batch, Job, Source, Walk};
 use std::fmt;
@@ -77,12 +77,7 @@ impl<M: Model> Sequences<M> {
         Self::drawn_with_fixed(profiles, |model, options, _| Box::new(Walk::with(model, options)))
     }
 
-    /// The first name in the profiles' weights that is not an operation of the model, if there is one.
-    pub fn unknown_weight(&self) -> Option<&'static str> {
-        self.unknown_among(M::Operation::kinds())
-    }
-
-    /// Like [`Sequences::unknown_weight`], for these kinds of operations.
+    /// A weight of a profile that names none of these kinds of operations.
     pub fn unknown_among(&self, kinds: &[&str]) -> Option<&'static str> {
         let mut weighed = self.profiles.iter().flat_map(|profile| profile.weights);
         weighed.find(|(name, _)| !kinds.contains(name)).map(|(name, _)| *name)

@@ -145,12 +145,12 @@ impl Tally {
 
     /// Counts one operation.
     #[inline]
-    pub fn count_outcome<M: Model>(&mut self, kind: Kind, outcome: &Outcome<M::Answer>) {
+    pub(crate) fn count_outcome<M: Model>(&mut self, kind: Kind, outcome: &Outcome<M::Answer>) {
         self.answers.count(kind, Answered::of::<M>(outcome), 1, M::Operation::kinds().len());
     }
 
     /// Counts one sequence.
-    pub fn count_sequence(&mut self, verdict: &Verdict, mut branches: u64) {
+    pub(crate) fn count_sequence(&mut self, verdict: &Verdict, mut branches: u64) {
         self.sequences += 1;
         self.operations += verdict.operations as u64;
         self.halted += u64::from(verdict.halted.is_some());

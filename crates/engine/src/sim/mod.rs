@@ -16,6 +16,7 @@ pub use message::{Message, MessageId};
 pub use network::{Arrival, Network};
 pub use network_faults::{NetworkFault, NoSuchMessage};
 pub use quiescence::Rest;
-pub use scheduler::{Due, Scheduler};
+pub use scheduler::Due;
+pub(crate) use scheduler::Scheduler;
 pub use slots::{Slot, Slots};
 pub use trace::{DropReason, KernelEvent, KernelTrace, Untraced};

@@ -16,7 +16,7 @@ pub struct Due<E> {
 
 /// The scheduled events.
 #[derive(Debug)]
-pub struct Scheduler<E> {
+pub(crate) struct Scheduler<E> {
     /// Sorted by (due, order). Events before `head` have been taken.
     queue: Vec<Due<E>>,
     head: usize,
@@ -35,7 +35,7 @@ impl<E: Copy> Scheduler<E> {
     /// Schedules `event` for `due`, after all events that are due by then. Returns its place in the order of insertion,
     /// from 0.
     #[inline]
-    pub fn schedule(&mut self, due: Tick, event: E) -> u64 {
+    pub(crate) fn schedule(&mut self, due: Tick, event: E) -> u64 {
         let order = self.scheduled;
         self.scheduled += 1;
         self.compact();
@@ -52,7 +52,7 @@ impl<E: Copy> Scheduler<E> {
     /// Takes the next event that is due at `now` or earlier. An event scheduled during this tick and due at once is
     /// included.
     #[inline]
-    pub fn take_due(&mut self, now: Tick) -> Option<Due<E>> {
+    pub(crate) fn take_due(&mut self, now: Tick) -> Option<Due<E>> {
         let next = *self.waiting().first()?;
         if next.due > now {
             return None;
@@ -74,28 +74,22 @@ impl<E: Copy> Scheduler<E> {
 
     /// Removes event number `nth` from the queue; 0 is the next one.
     #[inline]
-    pub fn remove(&mut self, nth: usize) -> Option<Due<E>> {
+    pub(crate) fn remove(&mut self, nth: usize) -> Option<Due<E>> {
         if nth >= self.len() {
             return None;
         }
         Some(self.queue.remove(self.head + nth))
     }
 
-    /// Whether nothing is scheduled.
-    #[inline]
-    pub fn is_empty(&self) -> bool {
-        self.waiting().is_empty()
-    }
-
     /// Number of scheduled events.
     #[inline]
-    pub fn len(&self) -> usize {
+    pub(crate) fn len(&self) -> usize {
         self.queue.len() - self.head
     }
 
     /// Iterates over the scheduled events in order of time.
     #[inline]
-    pub fn iter(&self) -> impl DoubleEndedIterator<Item = &Due<E>> + ExactSizeIterator {
+    pub(crate) fn iter(&self) -> impl DoubleEndedIterator<Item = &Due<E>> + ExactSizeIterator {
         self.waiting().iter()
     }
 
@@ -141,6 +135,6 @@ mod tests {
         assert_eq!(scheduler.schedule(Tick(1), 'c'), 2);
         assert_eq!(scheduler.take_due(Tick(1)).map(|due| due.event), Some('b'));
         assert_eq!(scheduler.take_due(Tick(1)).map(|due| due.event), Some('c'));
-        assert!(scheduler.is_empty());
+        assert!(scheduler.waiting().is_empty());
     }
 }

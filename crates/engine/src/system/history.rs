@@ -16,7 +16,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, OnceLock};
 
 /// The causes that every report of nondeterminism names.
-pub const USUAL_CAUSES: &str = "The usual causes are the order of a `HashMap` or `HashSet`, `select!` without a seed, the \
+pub(crate) const USUAL_CAUSES: &str = "The usual causes are the order of a `HashMap` or `HashSet`, `select!` without a seed, the \
     system clock, `rand` without a seed, threads, and global variables";
 
 /// The usual causes in this program, with a remedy.

@@ -23,7 +23,7 @@ pub use crate::seed_randomness;
 pub use crate::watch::{Trail, abandon_step, save_unfinished_in, step_limit};
 pub(crate) use history::causes;
 #[doc(hidden)]
-pub use history::{History, USUAL_CAUSES, nondeterminism};
+pub use history::{History, nondeterminism};
 #[doc(hidden)]
 pub use model::seed_parameter;
 pub use model::{Observed, Real};

@@ -21,19 +21,19 @@ pub(super) struct Inconclusive {
 }
 
 impl Inconclusive {
-    pub fn note_undecided(&mut self, run: UndecidedRun) {
+    pub(crate) fn note_undecided(&mut self, run: UndecidedRun) {
         if self.undecided.as_ref().is_none_or(|first| run < *first) {
             self.undecided = Some(run);
         }
     }
 
-    pub fn note_remedy(&mut self, counter: &str, sequence: u64, remedy: String) {
+    pub(super) fn note_remedy(&mut self, counter: &str, sequence: u64, remedy: String) {
         if self.remedies.get(counter).is_none_or(|&(first, _)| sequence < first) {
             self.remedies.insert(counter.into(), (sequence, remedy));
         }
     }
 
-    pub fn add(&mut self, other: Self) {
+    pub(super) fn add(&mut self, other: Self) {
         if let Some(run) = other.undecided {
             self.note_undecided(run);
         }

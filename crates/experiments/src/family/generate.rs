@@ -33,7 +33,8 @@ impl Trouble {
 }
 
 /// The read levels. Reads of the first level name a node.
-pub const LEVELS: [ReadLevel; 3] = [ReadLevel::Local, ReadLevel::Leader, ReadLevel::Linearizable];
+pub(crate) const LEVELS: [ReadLevel; 3] =
+    [ReadLevel::Local, ReadLevel::Leader, ReadLevel::Linearizable];
 
 /// A step of a generated run. Nodes are given by their index.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -61,10 +62,10 @@ pub enum Ask {
 }
 
 /// Number of keys.
-pub const KEYS: usize = 2;
+pub(super) const KEYS: usize = 2;
 
 /// Draws `asks` steps for `nodes` nodes, with faults of these kinds.
-pub fn draw(dice: &mut Dice, troubles: &[Trouble], nodes: usize, asks: usize) -> Vec<Ask> {
+pub(super) fn draw(dice: &mut Dice, troubles: &[Trouble], nodes: usize, asks: usize) -> Vec<Ask> {
     let one = |_| {
         let node = dice.below(nodes as u32) as usize;
         let key = dice.below(KEYS as u32) as usize;

@@ -9,7 +9,7 @@ use highwater_sim::{Cluster, Fault, ack_level, read_level};
 use serde_json::{Value, json};
 
 /// Time limit for recovery after the last fault, in ticks.
-pub const BACK_TICKS_MAX: u64 = 100;
+pub(crate) const BACK_TICKS_MAX: u64 = 100;
 
 /// Observations of clients in a run.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]

@@ -13,7 +13,7 @@ const ASKS: usize = 30;
 
 /// Observations of clients in many runs.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub struct Odds {
+pub(crate) struct Odds {
     /// The observations in each run, with its number.
     pub seen: Vec<(u64, Seen)>,
     /// Recovery times in ticks, in ascending order, without runs that did not recover in time.
@@ -31,7 +31,7 @@ pub fn run_of(seed: u64, index: u64, troubles: &[Trouble]) -> (Setup, Vec<Ask>) 
 
 impl Odds {
     /// Observes this many runs on the current rayon pool, while `go_on`.
-    pub fn of(
+    pub(crate) fn of(
         contender: Contender,
         troubles: &[Trouble],
         seed: u64,
@@ -50,36 +50,36 @@ impl Odds {
     }
 
     /// Number of runs.
-    pub fn runs(&self) -> u64 {
+    pub(crate) fn runs(&self) -> u64 {
         self.seen.len() as u64
     }
 
     /// Number of runs in which `predicate` holds, and the first of them.
-    pub fn count(&self, predicate: impl Fn(&Seen) -> bool) -> (u64, Option<u64>) {
+    pub(crate) fn count(&self, predicate: impl Fn(&Seen) -> bool) -> (u64, Option<u64>) {
         let mut runs = self.seen.iter().filter(|(_, seen)| predicate(seen));
         let first = runs.next().map(|&(index, _)| index);
         (u64::from(first.is_some()) + runs.count() as u64, first)
     }
 
     /// Number of served reads of a level, and of stale ones among them.
-    pub fn reads(&self, level: usize) -> (u64, u64) {
+    pub(crate) fn reads(&self, level: usize) -> (u64, u64) {
         let reads = self.seen.iter().map(|(_, seen)| seen.reads[level]);
         reads.fold((0, 0), |all, one| (all.0 + one.0, all.1 + one.1))
     }
 
     /// Number of runs that did not recover in time.
-    pub fn never_back(&self) -> u64 {
+    pub(crate) fn never_back(&self) -> u64 {
         self.count(|seen| seen.back_ticks.is_none()).0
     }
 
     /// The ticks within which this percentage of runs recovered; `None` if fewer did.
-    pub fn back_within(&self, percent: u64) -> Option<u64> {
+    pub(crate) fn back_within(&self, percent: u64) -> Option<u64> {
         let place = (self.runs() * percent).div_ceil(100).max(1) - 1;
         self.back_ticks.get(place as usize).copied()
     }
 
     /// As JSON.
-    pub fn to_json(&self) -> Value {
+    pub(crate) fn to_json(&self) -> Value {
         let reads = LEVELS.iter().enumerate().map(|(place, level)| {
             let (served, stale) = self.reads(place);
             (read_level(*level).to_owned(), json!({"served": served, "stale": stale}))

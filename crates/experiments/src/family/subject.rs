@@ -51,7 +51,7 @@ impl Subject {
     }
 
     /// Writes at a level.
-    pub fn write_at(&mut self, key: &str, value: &str, ack: AckLevel) -> Value {
+    pub(crate) fn write_at(&mut self, key: &str, value: &str, ack: AckLevel) -> Value {
         let ack = ack_level(ack);
         self.ask(json!({"op": "write", "key": key, "value": value, "ack": ack}))
     }
@@ -67,7 +67,7 @@ impl Subject {
     }
 
     /// Reads a key at one node. Returns the whole answer.
-    pub fn read_local(&mut self, node: &str, key: &str) -> Value {
+    pub(crate) fn read_local(&mut self, node: &str, key: &str) -> Value {
         self.ask(json!({"op": "read", "key": key, "level": "LOCAL", "node": node}))
     }
 
@@ -83,7 +83,7 @@ impl Subject {
 
     /// Waits while a node is isolated. With elections, a group may never settle then, so this waits for only a few
     /// ticks.
-    pub fn settle_apart(&mut self) {
+    pub(crate) fn settle_apart(&mut self) {
         if self.protocol.promote.is_some() {
             self.settle();
         } else {
@@ -139,7 +139,7 @@ impl Subject {
     }
 
     /// Whether all nodes have the same data.
-    pub fn is_converged(&self) -> bool {
+    pub(crate) fn is_converged(&self) -> bool {
         let state = self.run.state();
         let mut data = self.nodes.iter().map(|node| &state["nodes"][node]["data"]);
         let first = data.next();

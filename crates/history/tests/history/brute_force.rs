@@ -5,29 +5,29 @@ use serde_json::{Value, json};
 use std::collections::BTreeMap;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Outcome {
+pub(crate) enum Outcome {
     Ok,
     Fail,
     Info,
 }
 
 impl Outcome {
-    pub fn drawn(dice: &mut Dice) -> Self {
+    pub(crate) fn drawn(dice: &mut Dice) -> Self {
         dice.pick(&[Self::Ok, Self::Ok, Self::Ok, Self::Ok, Self::Ok, Self::Fail, Self::Info])
     }
 
-    pub fn takes_effect(self, dice: &mut Dice) -> bool {
+    pub(crate) fn takes_effect(self, dice: &mut Dice) -> bool {
         self == Self::Ok || self == Self::Info && dice.chance(1, 2)
     }
 
-    pub const fn name(self) -> &'static str {
+    pub(crate) const fn name(self) -> &'static str {
         ["ok", "fail", "info"][self as usize]
     }
 }
 
 /// An operation, with a process of its own.
 #[derive(Clone, Debug)]
-pub struct Call {
+pub(crate) struct Call {
     pub f: &'static str,
     pub key: usize,
     pub input: Value,
@@ -38,18 +38,18 @@ pub struct Call {
 }
 
 /// A random span of time around the moment at which operation `number` takes effect.
-pub fn span(number: u32, dice: &mut Dice) -> (u32, u32) {
+pub(crate) fn span(number: u32, dice: &mut Dice) -> (u32, u32) {
     let (moment, width) = (100 + 10 * number, dice.pick(&[1, 10, 30]));
     (moment - dice.below(width), moment + dice.below(width))
 }
 
 /// A span after all others.
-pub const fn final_span(number: u32) -> (u32, u32) {
+pub(crate) const fn final_span(number: u32) -> (u32, u32) {
     (1_000 + number, 1_000 + number)
 }
 
 /// The history as JSON lines.
-pub fn written(calls: &[Call]) -> String {
+pub(crate) fn written(calls: &[Call]) -> String {
     let mut events = BTreeMap::new();
     for (process, Call { f, key, input, output, outcome, span }) in calls.iter().enumerate() {
         let event = |kind: &str, value: &Value| {
@@ -66,7 +66,7 @@ pub fn written(calls: &[Call]) -> String {
 
 /// Whether `step` allows some order of the calls. Those of unknown outcome may be left out, or take effect at any later
 /// time. With `in_time`, a call follows all that returned before it.
-pub fn has_order<S>(
+pub(crate) fn has_order<S>(
     left: &[&Call],
     state: &S,
     in_time: bool,
@@ -81,7 +81,7 @@ pub fn has_order<S>(
 }
 
 /// Requires that both verdicts are common, so that the comparison tests something.
-pub fn assert_both_occur(verdicts: &[&str]) {
+pub(crate) fn assert_both_occur(verdicts: &[&str]) {
     for verdict in ["clean", "violated"] {
         let times = verdicts.iter().filter(|it| **it == verdict).count();
         assert!(times >= verdicts.len() / 20, "{verdict}: {times} of {}", verdicts.len());

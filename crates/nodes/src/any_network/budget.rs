@@ -57,7 +57,7 @@ pub(super) struct Classes {
 }
 
 impl Classes {
-    pub fn new(setup: &Setup, excludes: Excludes<'_>) -> Self {
+    pub(super) fn new(setup: &Setup, excludes: Excludes<'_>) -> Self {
         let has_controller = setup.controller.is_some();
         let mut all: Vec<_> =
             (0..).zip(CLASSES).map(|(class, name)| (name, excludes(Class(class)))).collect();
@@ -88,7 +88,7 @@ impl Classes {
     }
 
     /// The bounds that a ladder raises, each with the range of its numbers.
-    pub fn dimensions(&self) -> Vec<(String, RangeInclusive<u8>)> {
+    pub(crate) fn dimensions(&self) -> Vec<(String, RangeInclusive<u8>)> {
         let crashes = self.crashes().join("+");
         let turn = if self.has_controller { "decision" } else { "epoch" };
         let other_faults = failure_classes()
@@ -103,7 +103,7 @@ impl Classes {
     }
 
     /// The bounds with these numbers in the dimensions, as `--operations` takes them.
-    pub fn operations(&self, numbers: &[u8]) -> String {
+    pub(super) fn operations(&self, numbers: &[u8]) -> String {
         let all = self.dimensions().into_iter().zip(numbers);
         let named = all.filter(|((_, range), number)| (**number == 0) == (*range == SWITCH));
         let named = named.map(|((names, _), number)| format!("{names}={number}"));
@@ -111,7 +111,7 @@ impl Classes {
     }
 
     /// Reads the bounds of `--operations`.
-    pub fn budget(&self, text: &str) -> Result<Budget, String> {
+    pub(super) fn budget(&self, text: &str) -> Result<Budget, String> {
         if text.trim_matches([',', ' ']).is_empty() {
             return Err("nothing is offered; give bounds, as in write=1,crash=1".into());
         }
@@ -194,7 +194,7 @@ impl Classes {
     }
 
     /// What the words of these budgets mean.
-    pub fn terms(&self, setup: &Setup, budgets: &[&Budget]) -> Vec<String> {
+    pub(super) fn terms(&self, setup: &Setup, budgets: &[&Budget]) -> Vec<String> {
         let mut terms = Vec::new();
         if budgets.iter().any(|it| it.has_any_crash) {
             terms.push(format!(
@@ -214,7 +214,7 @@ impl Classes {
     }
 
     /// The steps of the model that none of these budgets allows, in words.
-    pub fn left_out(&self, budgets: &[&Budget]) -> Vec<String> {
+    pub(super) fn left_out(&self, budgets: &[&Budget]) -> Vec<String> {
         let all = (0..).map(Class).zip(&self.all).filter(|&(class, (name, why_not))| {
             why_not.is_none()
                 && !OF_NETWORK.contains(name)
@@ -225,33 +225,33 @@ impl Classes {
 }
 
 impl Budget {
-    pub fn offers(&self, class: Class) -> bool {
+    pub(super) fn offers(&self, class: Class) -> bool {
         self.bounds.offers(class)
     }
 
-    pub fn offers_kind(&self, kind: Kind) -> bool {
+    pub(crate) fn offers_kind(&self, kind: Kind) -> bool {
         self.offers(step::class_of(kind)) && (self.offers(WEAK) || !step::is_weak(kind))
     }
 
     /// Whether steps of a class may happen any number of times.
-    pub fn is_free(&self, class: Class) -> bool {
+    pub(super) fn is_free(&self, class: Class) -> bool {
         self.bounds.allow(class, &Used::default().map(|_| u8::MAX))
     }
 
     /// Whether no fault that loses or damages data is left. An I/O error may be counted long before it strikes.
     #[inline]
-    pub fn is_lossless(&self, used: &Used) -> bool {
+    pub(crate) fn is_lossless(&self, used: &Used) -> bool {
         self.lossy.iter().all(|&(class, is_at_once)| is_at_once && !self.bounds.allow(class, used))
     }
 
     /// Counts a step; false if it is beyond its bound.
     #[inline]
-    pub fn spend(&self, class: Class, used: &mut Used) -> bool {
+    pub(super) fn spend(&self, class: Class, used: &mut Used) -> bool {
         self.bounds.allow(class, used).then(|| self.bounds.count(class, used)).is_some()
     }
 
     /// Counts the same step in a further class. In a bound that both share, as in `timeout+epoch=1`, it counts once.
-    pub fn spend_also(&self, class: Class, mut before: Used, used: &mut Used) -> bool {
+    pub(crate) fn spend_also(&self, class: Class, mut before: Used, used: &mut Used) -> bool {
         let is_allowed = self.spend(class, &mut before);
         used.iter_mut().zip(before).for_each(|(it, alone)| *it = alone.max(*it));
         is_allowed

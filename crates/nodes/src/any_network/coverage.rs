@@ -13,16 +13,16 @@ pub(super) struct Coverage {
 }
 
 impl Coverage {
-    pub const NONE: Self = Self { situations: 0, tested: 0, served: Served(0) };
+    pub(super) const NONE: Self = Self { situations: 0, tested: 0, served: Served(0) };
 
     #[inline]
-    pub const fn add(&mut self, other: Self) {
+    pub(super) const fn add(&mut self, other: Self) {
         self.situations |= other.situations;
         self.tested |= other.tested;
         self.served.0 |= other.served.0;
     }
 
-    pub fn includes(self, other: Self) -> bool {
+    pub(crate) fn includes(self, other: Self) -> bool {
         let mut both = self;
         both.add(other);
         both == self
@@ -55,7 +55,7 @@ impl<S> Default for Suggestions<S> {
 
 impl<S: Copy> Suggestions<S> {
     #[inline]
-    pub fn add(&mut self, coverage: Coverage, step: S) {
+    pub(super) fn add(&mut self, coverage: Coverage, step: S) {
         for item in coverage.items() {
             let (count, steps) = self.0.entry(item).or_default();
             *count += 1;
@@ -65,7 +65,7 @@ impl<S: Copy> Suggestions<S> {
         }
     }
 
-    pub fn all(&self) -> impl Iterator<Item = (Coverage, &[S])> {
+    pub(super) fn all(&self) -> impl Iterator<Item = (Coverage, &[S])> {
         self.0.iter().map(|(item, (_, steps))| (*item, &steps[..]))
     }
 }

@@ -25,22 +25,22 @@ pub(super) struct Covers<N, S, P> {
 }
 
 impl<N: Number, S: Copy, P> Covers<N, S, P> {
-    pub fn new(hosts: usize) -> Self {
+    pub(super) fn new(hosts: usize) -> Self {
         Self { hosts, entries: List::default(), sides: Vec::new(), used: Interned::default() }
     }
 
     #[inline]
-    pub fn sides(&self, number: N) -> &[S] {
+    pub(super) fn sides(&self, number: N) -> &[S] {
         &self.sides[number.index() * self.hosts..][..self.hosts]
     }
 
     #[inline]
-    pub fn used(&self, number: N) -> &Used {
+    pub(super) fn used(&self, number: N) -> &Used {
         &self.used[self.entries[number].used as usize]
     }
 
     /// The numbers in a list.
-    pub fn list(&self, first: N) -> impl Iterator<Item = N> {
+    pub(super) fn list(&self, first: N) -> impl Iterator<Item = N> {
         let all = std::iter::successors(Some(first), |&it| Some(self.entries.get(it)?.next));
         all.take_while(|it| it.index() != N::NONE.index())
     }
@@ -48,7 +48,7 @@ impl<N: Number, S: Copy, P> Covers<N, S, P> {
     /// Adds an entry to a list and returns its number, unless it is covered. Marks those that it covers. `includes`
     /// tells whether some sides have all of others.
     #[inline]
-    pub fn insert(
+    pub(super) fn insert(
         &mut self,
         first: &mut N,
         (monitor, used, sides): (MonitorId, &Used, &[S]),

@@ -32,7 +32,7 @@ pub(super) struct Field {
 
 impl Field {
     /// The fields that have grown most often on the way to these states.
-    pub fn suspects(table: &Table<'_>, nodes: &[NodeStateId]) -> Vec<Self> {
+    pub(super) fn suspects(table: &Table<'_>, nodes: &[NodeStateId]) -> Vec<Self> {
         let last_before = |state| {
             let transition = table.transitions.get(table.state(state).origin.transition);
             transition.copied().filter(|_| table.state(state).origin.depth > 0)
@@ -54,12 +54,12 @@ impl Field {
     }
 
     /// Whether it is the number of a disk's unsynced writes.
-    pub fn counts_unsynced(&self) -> bool {
+    pub(crate) fn counts_unsynced(&self) -> bool {
         self.name == UNSYNCED
     }
 
     /// Whether it grows or shrinks in a transition; `None` if it stays as it is.
-    pub fn grows_in(&self, table: &Table<'_>, transition: Transition) -> Option<bool> {
+    pub(crate) fn grows_in(&self, table: &Table<'_>, transition: Transition) -> Option<bool> {
         if transition.to == transition.from
             || table.state(transition.to).host_index != self.host_index
         {
@@ -69,7 +69,7 @@ impl Field {
     }
 
     /// Describes its growth in these transitions.
-    pub fn in_words(&self, table: &Table<'_>, rises: &[Transition]) -> String {
+    pub(super) fn in_words(&self, table: &Table<'_>, rises: &[Transition]) -> String {
         let values = rises[..SHOWN].iter().map(|&it| self.short_value(table, it));
         let values = match values.collect::<Option<Vec<_>>>() {
             Some(all) => format!("{} → …", all.join(" → ")),

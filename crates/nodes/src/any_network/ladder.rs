@@ -146,12 +146,12 @@ impl Position {
     }
 
     /// The positions directly below. Some may be outside the grid.
-    pub fn below(&self) -> impl Iterator<Item = Self> {
+    pub(super) fn below(&self) -> impl Iterator<Item = Self> {
         (0..self.numbers.len()).map(|bound| self.moved(bound, -1))
     }
 
     /// The rungs directly above.
-    pub fn above(&self) -> impl Iterator<Item = Self> {
+    pub(super) fn above(&self) -> impl Iterator<Item = Self> {
         (0..self.numbers.len()).map(|bound| self.moved(bound, 1))
     }
 }

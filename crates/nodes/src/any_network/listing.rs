@@ -106,7 +106,7 @@ impl Trials {
 
 impl Untried {
     /// Why the rung is not proved. It names the properties that call `operations` in a run to this check.
-    pub fn in_words(
+    pub(super) fn in_words(
         self,
         search: &mut Search<'_>,
         code: &dyn ErasedModel,

@@ -40,7 +40,7 @@ pub(super) struct Loss {
 impl Losses {
     /// Checks a state. Returns whether the search is over.
     #[inline]
-    pub fn check(
+    pub(super) fn check(
         &mut self,
         space: &mut Space<'_>,
         number: StateId,

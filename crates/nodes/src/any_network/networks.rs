@@ -29,7 +29,7 @@ struct Link {
 
 impl Networks {
     /// The networks of a state in which a step, if one is given, has its message.
-    pub fn of(table: &Table<'_>, state: &State, step: Option<&Step>) -> Self {
+    pub(super) fn of(table: &Table<'_>, state: &State, step: Option<&Step>) -> Self {
         let mut links = BTreeMap::<_, Link>::new();
         for host_index in 0..table.simulator.hosts() {
             for input in table.inboxes.inputs(state.inboxes[host_index]) {
@@ -49,12 +49,12 @@ impl Networks {
     }
 
     /// Their number, up to `u64::MAX`.
-    pub fn count(&self) -> u64 {
+    pub(super) fn count(&self) -> u64 {
         self.links.values().map(Link::count).fold(1, u64::saturating_mul)
     }
 
     /// The network with this number, which has a digit for each link. Number 0 has the fewest messages.
-    pub fn wire(&self, mut number: u64) -> Wire {
+    pub(super) fn wire(&self, mut number: u64) -> Wire {
         let mut wire = Wire::default();
         for (&(from, to), link) in &self.links {
             for message in link.in_flight(number % link.count()) {
@@ -66,7 +66,7 @@ impl Networks {
     }
 
     /// Replaces the stand-ins that were read, which renumbers the networks. Returns false if there are none.
-    pub fn reveal(&mut self) -> bool {
+    pub(crate) fn reveal(&mut self) -> bool {
         let mut has_changed = false;
         for link in self.links.values_mut() {
             if link.is_read.swap(false, Relaxed) {

@@ -29,11 +29,11 @@ const RECENT: usize = 8;
 pub(super) struct Milestone(u64);
 
 impl Milestone {
-    pub const FIRST: Self = Self(1 << 20);
+    pub(super) const FIRST: Self = Self(1 << 20);
 
     /// Moves beyond an effort that has reached it. Returns false for less effort.
     #[inline]
-    pub const fn pass(&mut self, effort: u64) -> bool {
+    pub(super) const fn pass(&mut self, effort: u64) -> bool {
         let is_reached = effort >= self.0;
         if is_reached {
             self.0 = 4 * effort;

@@ -31,11 +31,11 @@ pub(super) struct Lessons {
 impl Lessons {
     /// The boxes run to their end, and track all messages.
     #[cfg(test)]
-    pub const FOR_BOXES: Self =
+    pub(crate) const FOR_BOXES: Self =
         Self { tracked: Tracked::ALL, have_failed: false, boxes_effort: 1 << 40, exact_effort: 0 };
 
     /// Those of several rungs.
-    pub fn add(&mut self, other: &Self) {
+    pub(super) fn add(&mut self, other: &Self) {
         self.tracked.add(&other.tracked);
         self.have_failed |= other.have_failed;
         self.boxes_effort = self.boxes_effort.max(other.boxes_effort);
@@ -71,14 +71,14 @@ pub(super) struct Race<'r> {
 
 impl<'r> Race<'r> {
     /// Without a job, the exact search runs alone.
-    pub fn new(job: Option<Job>, lessons: Lessons, proceed: Proceed<'r>) -> Self {
+    pub(super) fn new(job: Option<Job>, lessons: Lessons, proceed: Proceed<'r>) -> Self {
         let job = job.filter(|_| !lessons.have_failed);
         let (boxes, exact) = Default::default();
         Self { proceed, job, worker: None, boxes, exact, verdict: None, lessons }
     }
 
     /// The exact search calls this as it goes. It lets the boxes run, and ends that search once they have a verdict.
-    pub fn proceed(&mut self, exact: Counts) -> Result<(), Stop> {
+    pub(super) fn proceed(&mut self, exact: Counts) -> Result<(), Stop> {
         self.exact = exact;
         if exact.is_endless {
             self.end_boxes();
@@ -112,12 +112,12 @@ impl<'r> Race<'r> {
     }
 
     /// Whether the boxes have begun, and can go on.
-    pub const fn is_open(&self) -> bool {
+    pub(super) const fn is_open(&self) -> bool {
         self.worker.is_some()
     }
 
     /// Lets the boxes run alone to their end.
-    pub fn finish(&mut self) -> Result<(), Stop> {
+    pub(super) fn finish(&mut self) -> Result<(), Stop> {
         while self.advance() {
             (self.proceed)(self.boxes)?;
         }
@@ -148,7 +148,7 @@ impl<'r> Race<'r> {
     }
 
     /// Ends the boxes, and frees their memory.
-    pub fn end_boxes(&mut self) {
+    pub(crate) fn end_boxes(&mut self) {
         self.job = None;
         if let Some(Event::Ended { tracked, .. }) = self.worker.take().map(Worker::cancel) {
             self.lessons.tracked = tracked;
@@ -156,7 +156,7 @@ impl<'r> Race<'r> {
     }
 
     /// What the rung has learned, once it is over.
-    pub fn lessons(&self) -> Lessons {
+    pub(crate) fn lessons(&self) -> Lessons {
         let (boxes_effort, exact_effort) =
             if self.verdict.is_some() { (self.boxes.effort, 0) } else { (0, self.exact.effort) };
         Lessons { boxes_effort, exact_effort, ..self.lessons.clone() }

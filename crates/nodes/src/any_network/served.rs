@@ -20,10 +20,10 @@ pub(super) struct Served(pub u32);
 
 impl Served {
     /// A bit for any answer with success, even if no client waits for it.
-    pub const ANY: u32 = 1 << 31;
+    pub(crate) const ANY: u32 = 1 << 31;
 
     /// Adds a request that succeeds in a step. `checks` are those before that step.
-    pub fn add(&mut self, request: Request, step: &Step, checks: &Checks) {
+    pub(super) fn add(&mut self, request: Request, step: &Step, checks: &Checks) {
         let level = match step.request() {
             Some((asked, level)) if asked == request => level,
             _ => checks.weak_level(request),
@@ -45,7 +45,7 @@ impl Served {
     }
 
     /// The name of each kind within the bounds, and whether it has succeeded.
-    pub fn by_name(self, setup: &Setup, budget: &Budget) -> Vec<(&'static str, bool)> {
+    pub(super) fn by_name(self, setup: &Setup, budget: &Budget) -> Vec<(&'static str, bool)> {
         let is_made = |kind| !step::is_weak(kind) || setup.weak.has(kind);
         let offered = NAMES.into_iter().filter(|it| is_made(it.0) && budget.offers_kind(it.0));
         offered.map(|(kind, name)| (name, self.0 >> kind.0 & 1 == 1)).collect()

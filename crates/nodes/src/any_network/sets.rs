@@ -24,11 +24,11 @@ pub(super) struct Inboxes {
 }
 
 impl Inboxes {
-    pub fn new() -> Self {
+    pub(super) fn new() -> Self {
         Self { sets: [Bits::new()].into_iter().collect(), unions: HashMap::default() }
     }
 
-    pub fn of(&mut self, inputs: impl IntoIterator<Item = InputId>) -> Inbox {
+    pub(super) fn of(&mut self, inputs: impl IntoIterator<Item = InputId>) -> Inbox {
         let mut bits = Bits::new();
         for input in inputs.into_iter().map(InputId::index) {
             bits.resize(bits.len().max(input / 64 + 1), 0);
@@ -37,7 +37,7 @@ impl Inboxes {
         Inbox(self.sets.insert_full(bits).0 as u32)
     }
 
-    pub fn inputs(&self, inbox: Inbox) -> Vec<InputId> {
+    pub(super) fn inputs(&self, inbox: Inbox) -> Vec<InputId> {
         let mut inputs = Vec::with_capacity(self.len(inbox) as usize);
         for (mut word, first) in self.bits(inbox).iter().copied().zip((0..).step_by(64)) {
             while word != 0 {
@@ -48,12 +48,12 @@ impl Inboxes {
         inputs
     }
 
-    pub fn len(&self, inbox: Inbox) -> u32 {
+    pub(super) fn len(&self, inbox: Inbox) -> u32 {
         self.bits(inbox).iter().map(|word| word.count_ones()).sum()
     }
 
     #[inline]
-    pub fn includes(&self, all: Inbox, some: Inbox) -> bool {
+    pub(crate) fn includes(&self, all: Inbox, some: Inbox) -> bool {
         if all == some || some == Inbox::default() {
             return true;
         }
@@ -62,7 +62,7 @@ impl Inboxes {
     }
 
     #[inline]
-    pub fn union(&mut self, one: Inbox, other: Inbox) -> Inbox {
+    pub(super) fn union(&mut self, one: Inbox, other: Inbox) -> Inbox {
         if self.includes(one, other) {
             return one;
         }
@@ -74,7 +74,7 @@ impl Inboxes {
         union
     }
 
-    pub fn merge(&mut self, outbox: &mut Outbox, more: &Outbox) {
+    pub(super) fn merge(&mut self, outbox: &mut Outbox, more: &Outbox) {
         outbox.iter_mut().zip(more).for_each(|(inbox, &more)| *inbox = self.union(*inbox, more));
     }
 

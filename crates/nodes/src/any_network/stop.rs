@@ -56,13 +56,13 @@ pub(super) struct Meter<'p> {
 
 impl<'p> Meter<'p> {
     /// The work of running a node's code.
-    pub const REAL_STEP: u64 = 128;
+    pub(crate) const REAL_STEP: u64 = 128;
     /// The work of computing a successor, and looking for its cover.
-    pub const SUCCESSOR: u64 = 16;
+    pub(crate) const SUCCESSOR: u64 = 16;
     const HOSTED_STEP: u64 = 32 * Self::REAL_STEP;
     const BETWEEN_CHECKS: u64 = 1 << 15;
 
-    pub const fn new(proceed: Proceed<'p>) -> Self {
+    pub(super) const fn new(proceed: Proceed<'p>) -> Self {
         Self {
             work: 0,
             states: 0,
@@ -76,12 +76,12 @@ impl<'p> Meter<'p> {
     }
 
     /// The work, with the cost of asking another process.
-    pub const fn effort(&self) -> u64 {
+    pub(super) const fn effort(&self) -> u64 {
         self.work + self.hosted_steps * Self::HOSTED_STEP
     }
 
     #[inline]
-    pub fn spend(&mut self, work: u64) -> Result<(), Stop> {
+    pub(super) fn spend(&mut self, work: u64) -> Result<(), Stop> {
         let is_due = self.work % Self::BETWEEN_CHECKS + work >= Self::BETWEEN_CHECKS;
         self.work += work;
         // A node's code may be slow.
@@ -92,7 +92,7 @@ impl<'p> Meter<'p> {
         }
     }
 
-    pub fn counts(&self) -> Counts {
+    pub(super) fn counts(&self) -> Counts {
         Counts {
             work: self.work,
             effort: self.effort(),
@@ -103,7 +103,7 @@ impl<'p> Meter<'p> {
         }
     }
 
-    pub fn check(&self) -> Result<(), Stop> {
+    pub(super) fn check(&self) -> Result<(), Stop> {
         if self.is_exempt {
             return Ok(());
         }

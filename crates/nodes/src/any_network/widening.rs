@@ -21,7 +21,7 @@ pub(super) fn widened<N: Node>(mut model: Nodes<N>) -> Nodes<N> {
 }
 
 impl<N: Node> Widening<N> {
-    pub fn of(model: &Nodes<N>, fixed: &Fixed) -> Self {
+    pub(super) fn of(model: &Nodes<N>, fixed: &Fixed) -> Self {
         let wide = widened(model.clone());
         let changes = Nodes::parameters().into_iter().filter_map(|parameter| {
             let [before, after] = [model, &wide].map(|it| parameter.get(it));
@@ -32,7 +32,7 @@ impl<N: Node> Widening<N> {
         Self { changes, is_overruled }
     }
 
-    pub fn applied(&self, model: &Nodes<N>) -> Nodes<N> {
+    pub(super) fn applied(&self, model: &Nodes<N>) -> Nodes<N> {
         if self.is_overruled { model.clone() } else { widened(model.clone()) }
     }
 
@@ -43,7 +43,7 @@ impl<N: Node> Widening<N> {
     }
 
     /// The model without the change, if that is valid.
-    pub fn undone(&self, model: &Nodes<N>) -> Option<Nodes<N>> {
+    pub(super) fn undone(&self, model: &Nodes<N>) -> Option<Nodes<N>> {
         let mut own = model.clone();
         for (parameter, before) in self.in_force(model) {
             parameter.set(&mut own, before).ok()?;
@@ -52,7 +52,7 @@ impl<N: Node> Widening<N> {
     }
 
     /// The changed parameters, each after a comma.
-    pub fn in_words(&self, model: &Nodes<N>) -> String {
+    pub(super) fn in_words(&self, model: &Nodes<N>) -> String {
         let words = |it: &Parameter<_>| format!(", {} {}", it.option(), it.as_typed(model));
         self.in_force(model).map(|(parameter, _)| words(parameter)).collect()
     }

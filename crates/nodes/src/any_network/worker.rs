@@ -48,7 +48,7 @@ pub(super) struct Worker {
 
 impl Worker {
     /// A paused worker; `None` if it cannot be started, or if a panic would end the process.
-    pub fn start(job: Job, mut tracked: Tracked) -> Option<Self> {
+    pub(super) fn start(job: Job, mut tracked: Tracked) -> Option<Self> {
         let (resumptions, resumed) = channel();
         let (sender, events) = channel();
         let work = move || {
@@ -76,13 +76,13 @@ impl Worker {
     }
 
     /// Lets it run until its next event.
-    pub fn resume(&self) -> Event {
+    pub(super) fn resume(&self) -> Event {
         let _ = self.resumptions.send(());
         self.events.recv().unwrap_or(Event::Hangs)
     }
 
     /// Ends a paused worker, and waits until its memory is free.
-    pub fn cancel(self) -> Event {
+    pub(super) fn cancel(self) -> Event {
         drop(self.resumptions);
         self.events.iter().find(|it| !matches!(it, Event::Paused(_))).unwrap_or(Event::Hangs)
     }

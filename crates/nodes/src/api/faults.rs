@@ -154,9 +154,9 @@ pub(crate) struct Faults {
 }
 
 impl Faults {
-    pub const NONE: Self = Self { limits: [NEVER; COUNT], attributes: 0 };
+    pub(crate) const NONE: Self = Self { limits: [NEVER; COUNT], attributes: 0 };
 
-    pub fn usual() -> Self {
+    pub(crate) fn usual() -> Self {
         Self::new(NAMED.map(|it| if it.0.is(Attribute::Usual) { Limit::All } else { NEVER }))
     }
 
@@ -167,7 +167,7 @@ impl Faults {
 
     /// # Errors
     /// The fault does not hit nodes, so it can only be on or off.
-    pub fn set(&mut self, fault: Fault, limit: Limit) -> Result<(), String> {
+    pub(crate) fn set(&mut self, fault: Fault, limit: Limit) -> Result<(), String> {
         if !fault.is(Attribute::HitsNodes) && limit != NEVER && limit != Limit::All {
             let name = fault.name();
             return Err(format!("{name} takes no limit; only faults of nodes and disks do"));
@@ -178,33 +178,33 @@ impl Faults {
     }
 
     #[inline]
-    pub fn has(&self, fault: Fault) -> bool {
+    pub(crate) fn has(&self, fault: Fault) -> bool {
         self.limits[fault as usize] != NEVER
     }
 
-    pub fn has_named(&self, name: &str) -> bool {
+    pub(crate) fn has_named(&self, name: &str) -> bool {
         NAMED.iter().any(|&(fault, known)| known == name && self.has(fault))
     }
 
     #[inline]
-    pub fn limit(&self, fault: Fault) -> Limit {
+    pub(crate) fn limit(&self, fault: Fault) -> Limit {
         self.limits[fault as usize]
     }
 
     /// Whether a fault with this attribute can happen.
     #[inline]
-    pub const fn any(&self, attribute: Attribute) -> bool {
+    pub(crate) const fn any(&self, attribute: Attribute) -> bool {
         self.attributes >> attribute as u16 & 1 == 1
     }
 
     /// The maximum number of nodes that `fault` may hit, in a cluster of `nodes`.
     #[inline]
-    pub fn most(&self, fault: Fault, nodes: usize) -> usize {
+    pub(crate) fn most(&self, fault: Fault, nodes: usize) -> usize {
         self.limits[fault as usize].among(nodes)
     }
 
     /// Reads a list such as `drop,crash,lose_disk=minority`, or `none`. A list that begins with `+` adds to `self`.
-    pub fn changed_by(self, text: &str) -> Result<Self, String> {
+    pub(crate) fn changed_by(self, text: &str) -> Result<Self, String> {
         let adds = text.trim_start().starts_with('+');
         let mut faults = if adds { self } else { Self::NONE };
         let mut is_given = [false; COUNT];

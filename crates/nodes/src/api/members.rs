@@ -13,7 +13,7 @@ pub(crate) struct Members {
 }
 
 impl Members {
-    pub fn add_voters(&mut self, voters: Set<Id>) {
+    pub(crate) fn add_voters(&mut self, voters: Set<Id>) {
         if !voters.is_empty() {
             let free = self.voters.iter_mut().find(|it| it.is_empty());
             *free.expect("a view has at most two sets of voters") = voters;
@@ -21,43 +21,43 @@ impl Members {
     }
 
     /// These members. If they have no voters, all `nodes` but the learners vote.
-    pub fn or_all(mut self, nodes: Set<Id>) -> Self {
+    pub(crate) fn or_all(mut self, nodes: Set<Id>) -> Self {
         if self.voters[0].is_empty() {
             self.voters[0] = nodes - self.learners;
         }
         self
     }
 
-    pub fn sets(self) -> impl Iterator<Item = Set<Id>> {
+    pub(crate) fn sets(self) -> impl Iterator<Item = Set<Id>> {
         self.voters.into_iter().filter(|it| !it.is_empty())
     }
 
     #[inline]
-    pub fn voters(self) -> Set<Id> {
+    pub(crate) fn voters(self) -> Set<Id> {
         self.voters[0] | self.voters[1]
     }
 
     /// Whether a change of the voters is under way.
-    pub fn is_joint(self) -> bool {
+    pub(crate) fn is_joint(self) -> bool {
         !self.voters[1].is_empty()
     }
 
     /// The members that need not join the ISR.
-    pub fn non_voters(self) -> Set<Id> {
+    pub(crate) fn non_voters(self) -> Set<Id> {
         self.learners - self.voters()
     }
 
     /// Whether a node must get the log.
-    pub fn has(self, node: Id) -> bool {
+    pub(crate) fn has(self, node: Id) -> bool {
         self.voters[0].is_empty() || (self.voters() | self.learners).contains(&node)
     }
 
     /// The voters, for the tracker of commits. A `quorum` of `None` means a majority.
-    pub fn with_quorum(self, quorum: Option<usize>) -> Voters {
+    pub(crate) fn with_quorum(self, quorum: Option<usize>) -> Voters {
         Voters { sets: self.voters.map(|set| set.iter().map(NodeId::from).collect()), quorum }
     }
 
-    pub fn is_minority(self, nodes: Set<Id>) -> bool {
+    pub(crate) fn is_minority(self, nodes: Set<Id>) -> bool {
         self.sets().all(|set| 2 * (set & nodes).len() < set.len())
     }
 }

@@ -99,7 +99,7 @@ pub(crate) struct Varied<N: Node> {
 }
 
 impl<N: Node> Varied<N> {
-    pub fn of(model: &Nodes<N>, fixed: &Fixed) -> Self {
+    pub(crate) fn of(model: &Nodes<N>, fixed: &Fixed) -> Self {
         let mut by_name: BTreeMap<_, _> =
             options::<N>().into_iter().map(|it| (it.name(), it)).collect();
         let free = model.values.iter().filter(|(name, _)| !fixed.contains(name));
@@ -108,13 +108,13 @@ impl<N: Node> Varied<N> {
         Self { options: with_parameters.collect(), has_given_faults: fixed.contains("faults") }
     }
 
-    pub const fn is_empty(&self) -> bool {
+    pub(crate) const fn is_empty(&self) -> bool {
         self.options.is_empty()
     }
 
     /// The model with a drawn combination; `None` for a run with the defaults. An option stays if the run's
     /// configuration has changed it already.
-    pub fn draw(&self, model: &Nodes<N>, rng: &mut Dice) -> Option<Nodes<N>> {
+    pub(crate) fn draw(&self, model: &Nodes<N>, rng: &mut Dice) -> Option<Nodes<N>> {
         if self.is_empty() || rng.chance(1, DEFAULTS_ONE_IN) {
             return None;
         }
@@ -136,7 +136,7 @@ impl<N: Node> Varied<N> {
     }
 
     /// The options that drawn runs of these models change. The given options may rule out all values of another.
-    pub fn changed(&self, models: &[Nodes<N>]) -> HashSet<&'static str> {
+    pub(crate) fn changed(&self, models: &[Nodes<N>]) -> HashSet<&'static str> {
         const SAMPLES: usize = 256;
         let rng = &mut Dice::new(0, 0);
         let mut unchanged: Vec<_> = self.options.iter().map(|(option, _)| option).collect();

@@ -21,12 +21,12 @@ pub(super) struct Commit {
 }
 
 impl Commits {
-    pub fn ask(&mut self, value: Value) {
+    pub(super) fn ask(&mut self, value: Value) {
         self.pending.push(value);
     }
 
     /// Checks a newly committed value. `earlier` finds an earlier offset with the same value.
-    pub fn commit(
+    pub(super) fn commit(
         &mut self,
         Commit { value, offset }: Commit,
         earlier: impl FnOnce() -> Option<usize>,
@@ -51,7 +51,11 @@ impl Commits {
         }))
     }
 
-    pub fn answer(&mut self, request: Request, answer: &Answer) -> Result<(), Box<Evidence>> {
+    pub(super) fn answer(
+        &mut self,
+        request: Request,
+        answer: &Answer,
+    ) -> Result<(), Box<Evidence>> {
         match (request, answer) {
             (Request::Write(value), Answer::Refused) if !self.take(value) => {
                 Err(Box::new(Evidence::told(
@@ -69,7 +73,7 @@ impl Commits {
     }
 
     /// Adds this ghost state to a fingerprint, under the current symmetry renaming.
-    pub fn identify(&self, words: &mut Words) {
+    pub(super) fn identify(&self, words: &mut Words) {
         let mut pending: SmallVec<[_; 8]> = self.pending.iter().map(|it| it.renamed()).collect();
         pending.sort_unstable();
         words.word(pending.len() as u64);

@@ -91,12 +91,12 @@ impl Common {
     }
 
     /// The invariants, as nodes number and state them.
-    pub fn all(self) -> impl Iterator<Item = PropertyId> {
+    pub(super) fn all(self) -> impl Iterator<Item = PropertyId> {
         self.selection.among(self.known).map(move |it| self.for_nodes(it))
     }
 
     /// The checker's part of a selection of nodes.
-    pub fn for_checker(self, of_nodes: Selection) -> Selection {
+    pub(crate) fn for_checker(self, of_nodes: Selection) -> Selection {
         let kept = of_nodes.and(self.selection).bits() & ((1 << FREE) - 1);
         let moved = self.moved().filter(|it| of_nodes.contains_index(it.1));
         Selection::from_bits(moved.fold(kept, |bits, it| bits | 1 << it.0))
@@ -104,7 +104,11 @@ impl Common {
 
     /// Runs the partition's checker, and translates its findings.
     #[inline]
-    pub fn check<T>(self, findings: &mut Findings, check: impl FnOnce(&mut Findings) -> T) -> T {
+    pub(super) fn check<T>(
+        self,
+        findings: &mut Findings,
+        check: impl FnOnce(&mut Findings) -> T,
+    ) -> T {
         let swap =
             |it: &mut Findings| self.moved().for_each(|(one, other)| it.tested.swap(one, other));
         let before = findings.violations.len();

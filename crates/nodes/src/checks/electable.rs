@@ -42,14 +42,14 @@ struct LossyNode {
 
 impl Electable {
     #[inline]
-    pub fn nodes(&self) -> NodeSet {
+    pub(super) fn nodes(&self) -> NodeSet {
         self.named.iter().filter(|_| self.is_up).map(NodeId::from).collect()
     }
 
     /// Records which nodes have lost entries, and whether the controller has heard from them since. `logs` are those
     /// after the step.
     #[inline]
-    pub fn note(&mut self, world: &World, step: &Step, effects: &Effects, logs: &Logs) {
+    pub(super) fn note(&mut self, world: &World, step: &Step, effects: &Effects, logs: &Logs) {
         if logs.commits.lost().len() == 0 {
             return self.lossy_nodes.clear();
         }
@@ -74,19 +74,19 @@ impl Electable {
     }
 
     /// Whether a node has lost entries, and the controller has had no newer message from it.
-    pub fn is_unheard(&self, node: Id) -> bool {
+    pub(crate) fn is_unheard(&self, node: Id) -> bool {
         self.lossy_nodes.iter().any(|it| it.node == node && it.earlier.is_some())
     }
 
     /// Replaces the messages that were in flight at the crashes, for a caller that keeps track of them itself.
-    pub fn set_earlier(&mut self, message: Option<&MessageName>) {
+    pub(crate) fn set_earlier(&mut self, message: Option<&MessageName>) {
         for earlier in self.lossy_nodes.iter_mut().filter_map(|it| it.earlier.as_mut()) {
             *earlier = message.into_iter().cloned().collect();
         }
     }
 
     /// Asks the controller whom it may elect. Returns whether that has changed.
-    pub fn ask(&mut self, simulator: Simulator<'_>, world: &World) -> bool {
+    pub(super) fn ask(&mut self, simulator: Simulator<'_>, world: &World) -> bool {
         let Some(ask) = simulator.electable else { return false };
         let before = (self.named, std::mem::take(&mut self.is_up));
         world.hosts[simulator.nodes].process.inspect(&mut |controller| {
@@ -103,7 +103,7 @@ impl Electable {
 
     /// The first electable node that lacks a committed entry without an excuse.
     #[inline]
-    pub fn lacking(&self, logs: &Logs, history: &[Entry]) -> Option<Evidence> {
+    pub(super) fn lacking(&self, logs: &Logs, history: &[Entry]) -> Option<Evidence> {
         let readmitted = self.lossy_nodes.iter().filter(|it| it.is_readmitted);
         let readmitted: NodeSet = readmitted.map(|it| NodeId::from(it.node)).collect();
         let nodes = self.nodes();
@@ -114,7 +114,7 @@ impl Electable {
     }
 
     /// A digest for the fingerprint, under the current symmetry renaming; `None` if no node has lost entries.
-    pub fn digest(&self, is_renamed: bool) -> Option<u128> {
+    pub(super) fn digest(&self, is_renamed: bool) -> Option<u128> {
         let each = self.lossy_nodes.iter().map(|LossyNode { node, earlier, is_readmitted }| {
             let earlier = earlier
                 .as_ref()

@@ -28,7 +28,7 @@ impl Pending {
     /// `packet` is the step's message, if its leader epoch is stale. `logs` are those before the step. `None`
     /// if there is nothing to check, as in most steps.
     #[inline(never)]
-    pub fn of(
+    pub(super) fn of(
         simulator: Simulator<'_>,
         world: &World,
         (step, effects): (&Step, &Effects),
@@ -53,14 +53,14 @@ impl Pending {
 
 impl FurtherEpochs {
     /// Checks the initial state.
-    pub fn start(&mut self, simulator: Simulator<'_>, world: &World) -> Option<Evidence> {
+    pub(super) fn start(&mut self, simulator: Simulator<'_>, world: &World) -> Option<Evidence> {
         // The controller comes first, so that a report blames the replica that differs from it.
         let mut nodes = [Id::CONTROLLER].into_iter().chain(Id::all(simulator.nodes));
         nodes.find_map(|node| self.check_epoch(node, &world.first_sighting(simulator, node)?))
     }
 
     /// Checks a step. `logs` are those after it.
-    pub fn check(
+    pub(super) fn check(
         &mut self,
         Pending { node, sighting, stale }: &Pending,
         logs: &Logs,
@@ -82,7 +82,7 @@ impl FurtherEpochs {
     }
 
     /// A digest for the fingerprint, under the current symmetry renaming.
-    pub fn digest(&self) -> u128 {
+    pub(super) fn digest(&self) -> u128 {
         let id = |node: NodeId| Id::new(node.index());
         let (latest, named) = self.decisions.memory();
         let each = named.iter().map(|&(number, Decision(epoch, leader, isr))| {

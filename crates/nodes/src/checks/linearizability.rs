@@ -72,7 +72,7 @@ fn name(slot: usize) -> String {
 }
 
 impl Linearizability {
-    pub fn ask(&mut self, request: Request) {
+    pub(super) fn ask(&mut self, request: Request) {
         match request {
             Request::Write(value) => {
                 self.writes.resize(slot(Some(value)), UNWRITTEN);
@@ -83,7 +83,7 @@ impl Linearizability {
     }
 
     /// Begins a request at a weak level. A write then counts as one without an answer, and a read does not count.
-    pub fn ask_weak(&mut self, request: Request) {
+    pub(crate) fn ask_weak(&mut self, request: Request) {
         if let Request::Write(value) = request {
             self.ask(request);
             self.writes[slot(Some(value))].is_weak = true;
@@ -91,17 +91,21 @@ impl Linearizability {
     }
 
     /// Whether it is an open read that counts.
-    pub fn awaits(&self, request: Request) -> bool {
+    pub(crate) fn awaits(&self, request: Request) -> bool {
         self.reads.iter().any(|&(open, _)| Request::Read(open) == request)
     }
 
     /// Begins a read that may miss any finished write.
-    pub fn ask_stale(&mut self, read: Read) {
+    pub(crate) fn ask_stale(&mut self, read: Read) {
         self.reads.push((read, 0));
     }
 
     /// Checks the first answer to a request.
-    pub fn answer(&mut self, request: Request, answer: &Answer) -> Result<(), Box<Evidence>> {
+    pub(super) fn answer(
+        &mut self,
+        request: Request,
+        answer: &Answer,
+    ) -> Result<(), Box<Evidence>> {
         let checked = match (request, answer) {
             (Request::Write(value), Answer::Refused) => self.refuse(value),
             (Request::Write(value), _) => {
@@ -129,7 +133,7 @@ impl Linearizability {
     }
 
     /// Checks the next value of the committed log. `committed-values` reports duplicates and unknown values.
-    pub fn commit(&mut self, value: Value) -> Result<(), Box<Evidence>> {
+    pub(super) fn commit(&mut self, value: Value) -> Result<(), Box<Evidence>> {
         let write = slot(Some(value));
         if self.require_written(write).is_err()
             || usize::from(self.writes[write].position) <= self.committed
@@ -242,7 +246,7 @@ impl Linearizability {
     }
 
     /// Adds this ghost state to a fingerprint, under the current symmetry renaming.
-    pub fn identify(&self, words: &mut Words) {
+    pub(super) fn identify(&self, words: &mut Words) {
         let writes = self.writes.iter().enumerate().map(|(slot, write)| {
             let renamed =
                 slot.checked_sub(1).map_or(0, |index| Value::new(index).renamed().index() + 1);

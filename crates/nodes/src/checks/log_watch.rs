@@ -63,7 +63,7 @@ clone_in_place!(LogWatch: copied { kinds_with_epochs } cloned { logs, checker, a
     electable, further_epochs, weak, of_weak, compared, has_reconfigured, unlogged });
 
 impl LogWatch {
-    pub fn new(
+    pub(super) fn new(
         simulator: Simulator<'_>,
         world: &World,
         selection: Selection,
@@ -103,17 +103,17 @@ impl LogWatch {
         watch
     }
 
-    pub fn ledger(&self) -> &Ledger {
+    pub(super) fn ledger(&self) -> &Ledger {
         self.checker.ledger()
     }
 
     #[inline]
-    pub fn logs(&self) -> &Logs {
+    pub(super) fn logs(&self) -> &Logs {
         &self.logs
     }
 
     #[inline]
-    pub fn observe(&mut self, event: Event, findings: &mut Findings) {
+    pub(super) fn observe(&mut self, event: Event, findings: &mut Findings) {
         self.checker.observe(event, &self.logs, findings);
     }
 
@@ -253,7 +253,7 @@ impl LogWatch {
         }
     }
 
-    pub fn end_recovery(&mut self, recovered: &Recovered, findings: &mut Findings) {
+    pub(crate) fn end_recovery(&mut self, recovered: &Recovered, findings: &mut Findings) {
         let Recovered { is_written, ticks, given_up, target, .. } = *recovered;
         self.logs.target = target.unwrap_or(usize::MAX);
         for node in given_up {
@@ -275,13 +275,13 @@ impl LogWatch {
     }
 
     #[inline]
-    pub fn has_new_commit(&self) -> bool {
+    pub(crate) fn has_new_commit(&self) -> bool {
         self.reported < self.logs.high_watermark().entries()
     }
 
     /// The next value that has been committed since the last step.
     #[inline]
-    pub fn take_commit(&mut self) -> Option<Commit> {
+    pub(super) fn take_commit(&mut self) -> Option<Commit> {
         while self.has_new_commit() {
             self.reported += 1;
             let entry = self.logs.log(self.logs.witness()?).get(self.reported - 1)?;
@@ -293,13 +293,13 @@ impl LogWatch {
     }
 
     /// An earlier offset with the value of a commit.
-    pub fn earlier(&self, Commit { value, offset }: Commit) -> Option<usize> {
+    pub(super) fn earlier(&self, Commit { value, offset }: Commit) -> Option<usize> {
         let log = &self.logs.log(self.logs.witness()?)[..offset - 1];
         log.iter().position(|&entry| value_in(entry) == Some(value)).map(|index| index + 1)
     }
 
     /// Checks a step that has been applied. Until `read_view`, the logs are those before the step.
-    pub fn check(
+    pub(super) fn check(
         &mut self,
         simulator: Simulator<'_>,
         world: &World,
@@ -502,7 +502,7 @@ impl LogWatch {
     }
 
     /// Adds this ghost state to a fingerprint. The caller must have activated `renaming`.
-    pub fn identify(&self, renaming: Option<&Renaming>, words: &mut Words) {
+    pub(super) fn identify(&self, renaming: Option<&Renaming>, words: &mut Words) {
         let commits = &self.logs.commits;
         let with_old_hw = self.logs.commits.excuses.with_old_hw();
         let with_old_hw = renaming.map_or(with_old_hw, |it| it.set(with_old_hw));

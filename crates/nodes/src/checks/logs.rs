@@ -49,7 +49,7 @@ clone_in_place!(Replica: copied {} cloned { log, revision });
 
 impl Logs {
     /// Replicas that are up, with empty logs.
-    pub fn new(nodes: usize, catch_up: bool) -> Self {
+    pub(super) fn new(nodes: usize, catch_up: bool) -> Self {
         Self {
             replicas: (0..nodes).map(|_| Stamped::default()).collect(),
             alive: NodeSet::first(nodes),
@@ -67,13 +67,13 @@ impl Logs {
     }
 
     #[inline]
-    pub fn of(&self, node: NodeId) -> &LogView {
+    pub(super) fn of(&self, node: NodeId) -> &LogView {
         &self.replicas[node.index()].log
     }
 
     /// The first value of a strong write that a leader has appended in the step that leads to `log`.
     #[inline]
-    pub fn append_in(
+    pub(crate) fn append_in(
         &self,
         node: NodeId,
         log: &LogView,
@@ -91,7 +91,13 @@ impl Logs {
 
     /// Tells the tracker of the HW in `log`, which a node shows after a step.
     #[inline]
-    pub fn note_hw(&mut self, node: NodeId, log: &LogView, is_up: bool, waives_follower_hw: bool) {
+    pub(crate) fn note_hw(
+        &mut self,
+        node: NodeId,
+        log: &LogView,
+        is_up: bool,
+        waives_follower_hw: bool,
+    ) {
         let before = &self.replicas[node.index()].log;
         let excuses = &mut self.commits.excuses;
         if !is_up {
@@ -105,7 +111,7 @@ impl Logs {
     }
 
     /// Records the state of a replica after a step.
-    pub fn update(&mut self, node: NodeId, log: LogView, is_up: bool) {
+    pub(super) fn update(&mut self, node: NodeId, log: LogView, is_up: bool) {
         let has_turned = if is_up { self.alive.insert(node) } else { self.alive.remove(node) };
         if !has_turned && log == *self.of(node) {
             return;
@@ -158,7 +164,7 @@ impl Logs {
 
     /// Tells the tracker whose votes count after a step of `node`. `members` and `from` are its members and the HW
     /// before the step.
-    pub fn note_voters(&mut self, node: NodeId, members: Option<Members>, from: Offset) {
+    pub(crate) fn note_voters(&mut self, node: NodeId, members: Option<Members>, from: Offset) {
         let end = self.high_watermark();
         for other in self.nodes().iter() {
             if self.of(other).leads || other == node && end > from {
@@ -173,7 +179,7 @@ impl Logs {
         }
     }
 
-    pub fn voters(&self, node: NodeId, members: Option<Members>) -> Voters {
+    pub(super) fn voters(&self, node: NodeId, members: Option<Members>) -> Voters {
         let all = self.with_log().iter().map(|node| Id::new(node.index())).collect();
         members.unwrap_or_default().or_all(all).with_quorum(self.of(node).quorum)
     }
@@ -184,7 +190,7 @@ impl Logs {
         Demand { isr, minimum: if self.has_voters && isr.is_empty() { 1 } else { quorum() } }
     }
 
-    pub fn with_log(&self) -> NodeSet {
+    pub(super) fn with_log(&self) -> NodeSet {
         self.nodes().iter().filter(|&node| self.keeps_log(node)).collect()
     }
 

@@ -80,7 +80,7 @@ pub(crate) struct Checks {
 clone_in_place!(Checks: copied {} cloned { log, clients, commits, checks_recovery, selection, situations, unjudged });
 
 impl Checks {
-    pub fn new(
+    pub(crate) fn new(
         simulator: Simulator<'_>,
         world: &World,
         selection: Selection,
@@ -104,12 +104,12 @@ impl Checks {
         checks
     }
 
-    pub fn ledger(&self) -> Option<&Ledger> {
+    pub(crate) fn ledger(&self) -> Option<&Ledger> {
         self.log.as_deref().map(LogWatch::ledger)
     }
 
     /// Reports the accepted writes that every replica has lost.
-    pub fn report_losses(&self, names: &NodeNames<'_>, notices: &mut Notices) {
+    pub(crate) fn report_losses(&self, names: &NodeNames<'_>, notices: &mut Notices) {
         let Some(log) = &self.log else { return };
         let in_words = |offset, entry| match log.unlogged.value_of(entry) {
             Some(value) => value.to_string(),
@@ -119,22 +119,22 @@ impl Checks {
     }
 
     #[inline]
-    pub fn situations(&self) -> Option<&Situations> {
+    pub(crate) fn situations(&self) -> Option<&Situations> {
         self.situations.as_deref()
     }
 
     /// The level of an open request, if that is weak and the log is checked.
-    pub fn weak_level(&self, request: Request) -> Option<Level> {
+    pub(crate) fn weak_level(&self, request: Request) -> Option<Level> {
         self.log.as_ref()?.weak.level(request)
     }
 
     /// [`Situations::take`].
-    pub fn take_situations(&mut self) -> u128 {
+    pub(crate) fn take_situations(&mut self) -> u128 {
         self.situations.as_mut().map_or(0, |it| it.take())
     }
 
     /// The gravest loss that a selected invariant would report, if recovery ended in this state.
-    pub fn missing(&self) -> Option<Missing> {
+    pub(crate) fn missing(&self) -> Option<Missing> {
         let (ledger, logs) = self.log.as_ref().map(|it| (it.ledger(), it.logs()))?;
         if self.selection.contains(PropertyId::AckedDurability)
             && acknowledged_on_no_node(ledger, logs).is_some()
@@ -145,24 +145,24 @@ impl Checks {
     }
 
     /// The kinds of messages whose epoch 0 counts, in a program that leaves that open. Fingerprints omit them.
-    pub fn kinds_with_epochs(&self) -> &[u32] {
+    pub(crate) fn kinds_with_epochs(&self) -> &[u32] {
         self.log.as_ref().map_or(&[], |it| &it.kinds_with_epochs)
     }
 
     /// [`Electable::is_unheard`](electable::Electable::is_unheard).
-    pub fn is_unheard_since_loss(&self, node: Id) -> bool {
+    pub(crate) fn is_unheard_since_loss(&self, node: Id) -> bool {
         self.log.as_ref().and_then(|it| it.electable.as_ref()).is_some_and(|it| it.is_unheard(node))
     }
 
     /// [`Electable::set_earlier`](electable::Electable::set_earlier).
-    pub fn set_outdated(&mut self, message: Option<&MessageName>) {
+    pub(crate) fn set_outdated(&mut self, message: Option<&MessageName>) {
         if let Some(electable) = self.log.as_mut().and_then(|it| it.electable.as_mut()) {
             electable.set_earlier(message);
         }
     }
 
     /// Checks a step that has been applied.
-    pub fn check(
+    pub(crate) fn check(
         &mut self,
         simulator: Simulator<'_>,
         world: &World,
@@ -240,7 +240,7 @@ impl Checks {
         }
     }
 
-    pub fn begin_recovery(&mut self, findings: &mut Findings) {
+    pub(crate) fn begin_recovery(&mut self, findings: &mut Findings) {
         if let Some(situations) = &mut self.situations {
             situations.is_over = true;
         }
@@ -249,7 +249,7 @@ impl Checks {
         }
     }
 
-    pub fn report_storm(&self, words: String, findings: &mut Findings) {
+    pub(crate) fn report_storm(&self, words: String, findings: &mut Findings) {
         if self.checks_recovery && findings.violations.iter().all(|it| it.property != RECOVERY) {
             let evidence = Evidence::told(STORM, words);
             findings.tested[RECOVERY.index()] += 1;
@@ -258,13 +258,13 @@ impl Checks {
     }
 
     /// A recovery that ends at a limit has most likely stalled, so its search must not be clean.
-    pub fn give_up_recovery(&self, findings: &mut Findings) {
+    pub(crate) fn give_up_recovery(&self, findings: &mut Findings) {
         if self.checks_recovery {
             findings.undecided = findings.undecided.with(RECOVERY);
         }
     }
 
-    pub fn end_recovery(&mut self, recovered: &Recovered, findings: &mut Findings) {
+    pub(crate) fn end_recovery(&mut self, recovered: &Recovered, findings: &mut Findings) {
         let Recovered { is_read, is_written, ticks, stuck, .. } = *recovered;
         let stall = recovered.stall();
         let is_exempt =
@@ -334,7 +334,7 @@ impl Checks {
     }
 
     /// Adds the ghost state to a fingerprint. The caller must have activated `renaming`.
-    pub fn identify(&self, renaming: Option<&Renaming>, words: &mut Words) {
+    pub(crate) fn identify(&self, renaming: Option<&Renaming>, words: &mut Words) {
         if let Some(log) = &self.log {
             log.identify(renaming, words);
         }

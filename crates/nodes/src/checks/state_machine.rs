@@ -24,7 +24,7 @@ pub(crate) struct Applied {
 }
 
 impl Applied {
-    pub fn new(entries: usize, state: impl State) -> Self {
+    pub(crate) fn new(entries: usize, state: impl State) -> Self {
         Self { entries, state: Arc::new(state) }
     }
 }

@@ -15,12 +15,12 @@ pub(crate) struct Unjudged {
 }
 
 impl Unjudged {
-    pub const fn of(recovered: &Recovered) -> Self {
+    pub(crate) const fn of(recovered: &Recovered) -> Self {
         Self { reason: recovered.unjudged(), has_open_change: recovered.has_open_change }
     }
 
     /// Adds its notices to those that are there.
-    pub fn report(self, setup: &Setup, notices: &mut Notices) {
+    pub(crate) fn report(self, setup: &Setup, notices: &mut Notices) {
         let notice = |counter: &str, words| {
             let heading = lasting(counter_in_words(counter).replace("not_judged.", NOT_JUDGED));
             Notice { heading, words }

@@ -25,7 +25,7 @@ impl Unlogged {
     }
 
     /// The value of an entry, if it is a stand-in.
-    pub fn value_of(&self, entry: Entry) -> Option<Value> {
+    pub(super) fn value_of(&self, entry: Entry) -> Option<Value> {
         value_in(entry).filter(|_| self.stand_ins.iter().flatten().any(|&it| it == entry))
     }
 

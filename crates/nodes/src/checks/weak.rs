@@ -40,22 +40,22 @@ struct Weak {
 
 impl WeakRequests {
     /// Notes a request. `log` is that of its node before the step.
-    pub fn ask(&mut self, (request, level): (Request, Level), node: Id, log: &LogView) {
+    pub(super) fn ask(&mut self, (request, level): (Request, Level), node: Id, log: &LogView) {
         let applied = request.value().is_none().then_some((node, applied_entries(log)));
         self.all.push(Weak { request, level, is_open: true, leaders: Set::new(), applied });
     }
 
     #[inline]
-    pub fn has(&self, request: Request) -> bool {
+    pub(super) fn has(&self, request: Request) -> bool {
         self.all.iter().any(|it| it.request == request)
     }
 
-    pub fn level(&self, request: Request) -> Option<Level> {
+    pub(super) fn level(&self, request: Request) -> Option<Level> {
         self.all.iter().find(|it| it.request == request).map(|it| it.level)
     }
 
     /// Notes which open writes a node has after a step. `has_led` tells whether it led before that step.
-    pub fn read_view(&mut self, node: Id, log: &LogView, has_led: bool) {
+    pub(crate) fn read_view(&mut self, node: Id, log: &LogView, has_led: bool) {
         for weak in self.all.iter_mut().filter(|it| it.is_open && (log.leads || has_led)) {
             if weak.request.value().is_some_and(|value| position(&log.entries, value).is_some()) {
                 weak.leaders.insert(node);
@@ -64,7 +64,7 @@ impl WeakRequests {
     }
 
     /// Notes the logs of the leaders after a step, for the `LEADER` reads that are still open.
-    pub fn note_sources(&mut self, logs: &Logs) {
+    pub(crate) fn note_sources(&mut self, logs: &Logs) {
         for weak in self.all.iter().filter(|it| it.level == Level::Leader && it.applied.is_some()) {
             for leader in logs.alive().iter().filter(|&it| logs.of(it).leads) {
                 let request = weak.request;
@@ -93,7 +93,7 @@ impl WeakRequests {
     }
 
     /// Checks the answer to a weak request. `history` is given if reads claim to return only committed values.
-    pub fn answer(
+    pub(super) fn answer(
         &mut self,
         (node, request, answer): (Id, Request, &Answer),
         logs: &Logs,
@@ -126,7 +126,7 @@ impl WeakRequests {
     }
 
     /// A digest for the fingerprint, under the current symmetry renaming.
-    pub fn digest(&self) -> Option<u128> {
+    pub(super) fn digest(&self) -> Option<u128> {
         self.all
             .iter()
             .map(digest)

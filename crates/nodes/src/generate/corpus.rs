@@ -38,7 +38,7 @@ struct Entry {
 }
 
 impl Corpus {
-    pub fn add(&mut self, sequence: u64, Hit { feature, steps }: Hit) {
+    pub(super) fn add(&mut self, sequence: u64, Hit { feature, steps }: Hit) {
         let run = Segment {
             sequence,
             until: steps,
@@ -56,7 +56,7 @@ impl Corpus {
     }
 
     /// The last segment of a short run to a rare feature; `None` for a run without a prefix.
-    pub fn choose(&mut self, rng: &mut Dice) -> Option<Segment> {
+    pub(super) fn choose(&mut self, rng: &mut Dice) -> Option<Segment> {
         if rng.chance(1, NEW_ONE_IN) {
             return None;
         }

@@ -52,7 +52,7 @@ struct Input {
 }
 
 impl<'m> Coverage<'m> {
-    pub fn new(simulator: Simulator<'m>) -> Self {
+    pub(super) fn new(simulator: Simulator<'m>) -> Self {
         Self {
             simulator,
             summaries: Summaries::default(),
@@ -65,7 +65,7 @@ impl<'m> Coverage<'m> {
     }
 
     /// Brings the summaries up to date, and returns them.
-    pub fn summaries(&mut self, world: &World) -> &Summaries {
+    pub(super) fn summaries(&mut self, world: &World) -> &Summaries {
         for node in std::mem::take(&mut self.changed) - [Id::CONTROLLER].into() {
             let summary = NodeSummary::of_node(self.simulator, world, node);
             let before = self.summaries.of(node);
@@ -88,7 +88,7 @@ impl<'m> Coverage<'m> {
         &self.summaries
     }
 
-    pub fn end_prefix(&mut self, world: &World) {
+    pub(crate) fn end_prefix(&mut self, world: &World) {
         self.summaries(world);
         for node in self.simulator.all() {
             self.nodes[node.index()].shape = self.shape(world, node);
@@ -102,7 +102,7 @@ impl<'m> Coverage<'m> {
         shape.or_else(|| process.summary().map(|summary| words(&summary))).unwrap_or(0)
     }
 
-    pub fn before_step(&mut self, world: &World, step: &Step, is_new: bool) {
+    pub(super) fn before_step(&mut self, world: &World, step: &Step, is_new: bool) {
         let simulator = self.simulator;
         let wire = &world.shared.wire;
         // An ISR can change and change back within one scene of the prefix.
@@ -140,7 +140,7 @@ impl<'m> Coverage<'m> {
     }
 
     /// Adds the features of the last step.
-    pub fn after_step(&mut self, world: &World, hits: &mut Hits) {
+    pub(crate) fn after_step(&mut self, world: &World, hits: &mut Hits) {
         let Some(Input { node, kind: input, staleness, outdated }) = self.input.take() else {
             return;
         };
@@ -174,7 +174,7 @@ impl<'m> Coverage<'m> {
     }
 
     /// Adds the features of the state after a scene.
-    pub fn after_scene(&mut self, world: &World, hits: &mut Hits) {
+    pub(crate) fn after_scene(&mut self, world: &World, hits: &mut Hits) {
         let facts = self.summaries(world).facts().coarse();
         let wire = &world.shared.wire;
         let Self { simulator, summaries, .. } = &*self;

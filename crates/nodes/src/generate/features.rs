@@ -28,7 +28,7 @@ pub(super) enum Family {
 
 impl Family {
     /// How often a run continues from a feature of each family.
-    pub const WEIGHTS: [u32; 8] = [2, 3, 2, 1, 2, 6, 4, 6];
+    pub(crate) const WEIGHTS: [u32; 8] = [2, 3, 2, 1, 2, 6, 4, 6];
 }
 
 /// A digest, with its family in the last four bits.
@@ -36,7 +36,7 @@ impl Family {
 pub(super) struct Feature(u64);
 
 impl Feature {
-    pub const fn family(self) -> usize {
+    pub(super) const fn family(self) -> usize {
         (self.0 & 15) as usize
     }
 }
@@ -58,7 +58,7 @@ pub(super) struct Hits {
 
 impl Hits {
     #[inline]
-    pub fn add(&mut self, family: Family, parts: &[u64]) {
+    pub(super) fn add(&mut self, family: Family, parts: &[u64]) {
         let digest = parts.iter().fold(0, |digest, part| mixed(digest ^ part));
         self.all.push(Hit { feature: Feature(digest << 4 | family as u64), steps: self.steps });
     }

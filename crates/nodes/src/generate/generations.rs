@@ -57,7 +57,7 @@ impl Generations {
     }
 
     /// The script of a guided sequence. `repeat` runs an earlier one for its hits; all threads that wait take part.
-    pub fn script(
+    pub(super) fn script(
         &self,
         (seed, index): Sequence,
         is_guided: &dyn Fn(u64) -> bool,
@@ -79,7 +79,7 @@ impl Generations {
         lineage.script(index)
     }
 
-    pub fn report(&self, sequence: Sequence, hits: Vec<Hit>) {
+    pub(super) fn report(&self, sequence: Sequence, hits: Vec<Hit>) {
         lock(&self.lineage(sequence)).take(sequence.1, hits);
     }
 }

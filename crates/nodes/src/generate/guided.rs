@@ -24,7 +24,11 @@ pub(super) struct GuidedRun<'m> {
 }
 
 impl<'m> GuidedRun<'m> {
-    pub fn new(simulator: Simulator<'m>, options: &'m SequenceOptions, script: Script) -> Self {
+    pub(super) fn new(
+        simulator: Simulator<'m>,
+        options: &'m SequenceOptions,
+        script: Script,
+    ) -> Self {
         Self {
             script,
             // Slowdowns delay the long chains of faults that these runs find, but a program has too few other runs.
@@ -39,11 +43,11 @@ impl<'m> GuidedRun<'m> {
     }
 
     /// Calls `report` with the run's hits when it ends, which saves repeating the run.
-    pub fn reporting(self, report: Box<dyn FnOnce(Vec<Hit>) + 'm>) -> Self {
+    pub(super) fn reporting(self, report: Box<dyn FnOnce(Vec<Hit>) + 'm>) -> Self {
         Self { report: Some(report), ..self }
     }
 
-    pub fn take_hits(&mut self) -> Vec<Hit> {
+    pub(crate) fn take_hits(&mut self) -> Vec<Hit> {
         std::mem::take(&mut self.hits.all)
     }
 

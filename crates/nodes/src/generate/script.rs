@@ -23,18 +23,18 @@ pub(super) struct Script {
 
 impl Script {
     /// The sequence whose model and initial state this one has.
-    pub fn ancestor(&self) -> u64 {
+    pub(super) fn ancestor(&self) -> u64 {
         self.author(0)
     }
 
     /// The RNG of the segment with this index.
-    pub fn rng(&self, segment: usize) -> Dice {
+    pub(super) fn rng(&self, segment: usize) -> Dice {
         // The seed is inverted, because the plain seed draws the model.
         Dice::new(!self.seed, self.author(segment))
     }
 
     /// The least number of scenes in the new segment.
-    pub fn new_scenes(&self, is_long: bool) -> u32 {
+    pub(crate) fn new_scenes(&self, is_long: bool) -> u32 {
         let is_in_lease = self.prefix.last().is_some_and(|it| it.is_in_lease);
         (2 + (self.sequence % 3) as u32) * if is_in_lease { 3 } else { 1 + u32::from(is_long) }
     }

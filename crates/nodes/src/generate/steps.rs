@@ -44,7 +44,7 @@ pub(super) struct Steps<'m> {
 }
 
 impl<'m> Steps<'m> {
-    pub fn new(simulator: Simulator<'m>, options: &SequenceOptions, mut rng: Dice) -> Self {
+    pub(super) fn new(simulator: Simulator<'m>, options: &SequenceOptions, mut rng: Dice) -> Self {
         let mut weights = std::array::from_fn(|kind| step::weight(Kind(kind)));
         for (name, weight) in
             options.profile.unwrap_or_else(|| rng.pick(&super::PROFILES[..MIXES])).weights

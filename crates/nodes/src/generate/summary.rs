@@ -24,7 +24,7 @@ pub(crate) struct NodeSummary {
 
 impl NodeSummary {
     #[inline]
-    pub fn of(log: &LogView, is_down: bool) -> Self {
+    pub(crate) fn of(log: &LogView, is_down: bool) -> Self {
         let LogView { entries, epoch, leads, committed, .. } = log;
         let last = entries.last().map(|it| it.leader_epoch()).unwrap_or_default();
         Self {
@@ -40,14 +40,14 @@ impl NodeSummary {
         }
     }
 
-    pub fn of_node(simulator: Simulator<'_>, world: &World, node: Id) -> Self {
+    pub(crate) fn of_node(simulator: Simulator<'_>, world: &World, node: Id) -> Self {
         let log = world.log(simulator, node);
         let summary = log.map(|log| Self::of(&log, world.shared.down.contains(&node)));
         summary.unwrap_or_else(|| Self::without_log(world, node))
     }
 
     /// Infers the summary of a node without a log from its answers to clients.
-    pub fn without_log(world: &World, node: Id) -> Self {
+    pub(crate) fn without_log(world: &World, node: Id) -> Self {
         let shared = &world.shared;
         let Service { serves, turn, writes } = shared.services.of(node);
         let is_writing = shared.clients.taken().any(|(it, at)| at == node && it.value().is_some());
@@ -71,7 +71,7 @@ pub(crate) struct Summaries {
 }
 
 impl Summaries {
-    pub fn new(simulator: Simulator<'_>, world: &World) -> Self {
+    pub(crate) fn new(simulator: Simulator<'_>, world: &World) -> Self {
         let mut summaries = Self::default();
         for node in Id::all(simulator.nodes) {
             summaries.set(node, NodeSummary::of_node(simulator, world, node));
@@ -80,24 +80,24 @@ impl Summaries {
     }
 
     #[inline]
-    pub fn set(&mut self, node: Id, summary: NodeSummary) {
+    pub(crate) fn set(&mut self, node: Id, summary: NodeSummary) {
         self.all[node.index()] = summary;
         self.nodes = self.nodes.max(node.index() + 1);
     }
 
     /// A node's summary. The controller counts as having an empty log.
     #[inline]
-    pub fn of(&self, node: Id) -> NodeSummary {
+    pub(crate) fn of(&self, node: Id) -> NodeSummary {
         self.all().get(node.index()).copied().unwrap_or_default()
     }
 
     #[inline]
-    pub fn all(&self) -> &[NodeSummary] {
+    pub(crate) fn all(&self) -> &[NodeSummary] {
         &self.all[..self.nodes]
     }
 
     /// Compares each node with the others.
-    pub fn facts(&self) -> Facts {
+    pub(crate) fn facts(&self) -> Facts {
         let mut most = NodeSummary::default();
         let mut outside_isr = 0;
         for it in self.all() {
@@ -145,16 +145,16 @@ pub(crate) struct Facts([u32; MAX_NODES]);
 
 impl Facts {
     /// Keeps only the first eight facts of each replica.
-    pub fn coarse(self) -> Self {
+    pub(crate) fn coarse(self) -> Self {
         Self(self.0.map(|bits| bits & 0xff))
     }
 
-    pub fn of(self, node: Id) -> u32 {
+    pub(crate) fn of(self, node: Id) -> u32 {
         self.0.get(node.index()).copied().unwrap_or_default()
     }
 
     /// A digest that ignores the order of the nodes.
-    pub fn state(self) -> u64 {
+    pub(crate) fn state(self) -> u64 {
         let nodes = self.0.into_iter().take_while(|&bits| bits > 0);
         nodes.fold(0, |sum, bits| sum.wrapping_add(mixed(bits.into())))
     }

@@ -61,7 +61,7 @@ impl<N: Node> Executor for Checking<'_, N> {
 }
 
 impl<'p, N: Node> Checking<'p, N> {
-    pub fn new(
+    pub(super) fn new(
         model: &'p Nodes<N>,
         cluster: &'p mut Cluster<N>,
         ghost: &'p mut Ghost<N>,
@@ -71,7 +71,7 @@ impl<'p, N: Node> Checking<'p, N> {
     }
 
     /// Returns the limit that has ended it, if one has. It skips what is `known` to be clean.
-    pub fn recover(mut self, known: Option<&'p mut Recoveries>) -> Option<&'static str> {
+    pub(super) fn recover(mut self, known: Option<&'p mut Recoveries>) -> Option<&'static str> {
         self.known = known;
         match progress::recover(self.model.simulator(), &mut self) {
             Ok(recovered) => {

@@ -32,7 +32,7 @@ pub(crate) struct InMemory<N: Node> {
 }
 
 impl<N: Plain> InMemory<N> {
-    pub fn down() -> Box<dyn Process> {
+    pub(crate) fn down() -> Box<dyn Process> {
         Box::new(Self { node: None, disk: Disk::EMPTY })
     }
 }

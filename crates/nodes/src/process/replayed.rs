@@ -57,7 +57,7 @@ struct Output {
 }
 
 impl<N: Node> Replayed<N> {
-    pub fn down() -> Box<dyn Process> {
+    pub(crate) fn down() -> Box<dyn Process> {
         Box::new(Self { history: History::default(), disk: Disk::EMPTY, starts: 0 })
     }
 

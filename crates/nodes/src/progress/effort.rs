@@ -84,7 +84,7 @@ const CODE_WITH_FEW_CASES: Effort = Effort { cases: FEW_CASES, ..CODE };
 const PROGRAM_WITH_FEW_CASES: Effort = Effort { cases: FEW_CASES, ..PROGRAM };
 
 impl Effort {
-    pub const fn of(setup: &Setup) -> &'static Self {
+    pub(crate) const fn of(setup: &Setup) -> &'static Self {
         if setup.keeps_instances() {
             return if setup.declared.has_few_cases { &PROGRAM_WITH_FEW_CASES } else { &PROGRAM };
         }
@@ -99,7 +99,7 @@ impl Effort {
     }
 
     /// The period of cases around this run.
-    pub fn case_period(&self, run: u64) -> u64 {
+    pub(crate) fn case_period(&self, run: u64) -> u64 {
         self.cases.iter().rfind(|share| share.from <= run).expect("the first is from 0").period
     }
 }

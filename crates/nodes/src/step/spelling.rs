@@ -31,7 +31,7 @@ impl<N> Supplies<u8, Choice> for FromJson<N> {
 
 /// Spells an action and its peer: texts have no quotes, and an absent peer is omitted.
 #[derive(Clone, Copy, Debug)]
-pub struct Bare;
+pub(crate) struct Bare;
 
 impl<N> Visits<Cow<'static, str>, Bare> for ToJson<N> {
     fn visit(&mut self, field: &'static str, name: &Cow<'static, str>) {

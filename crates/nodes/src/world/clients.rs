@@ -125,21 +125,21 @@ clone_in_place!(Clients: copied { open } cloned { writes, reads });
 
 impl Clients {
     /// Clients for which every request counts as made and answered.
-    pub const fn all_served() -> Self {
+    pub(crate) const fn all_served() -> Self {
         Self { writes: u16::MAX, reads: u16::MAX, open: Vec::new() }
     }
 
-    pub fn next_value(&self) -> Option<Value> {
+    pub(crate) fn next_value(&self) -> Option<Value> {
         let index = usize::from(self.writes);
         (index < Value::COUNT).then(|| Value::new(index))
     }
 
-    pub fn next_read(&self) -> Option<Read> {
+    pub(crate) fn next_read(&self) -> Option<Read> {
         self.reads.checked_add(1).map(Read)
     }
 
     /// Notes a request. Numbers may be skipped, so that a request keeps its name when earlier ones are removed.
-    pub fn ask(&mut self, request: Request, node: Id) -> Result<(), &'static str> {
+    pub(crate) fn ask(&mut self, request: Request, node: Id) -> Result<(), &'static str> {
         let (last, number) = match request {
             Request::Write(value) => (&mut self.writes, value.index() as u16 + 1),
             Request::Read(Read(number)) => (&mut self.reads, number),
@@ -153,7 +153,7 @@ impl Clients {
     }
 
     /// Whether a request may have been made.
-    pub fn knows(&self, request: Request) -> bool {
+    pub(crate) fn knows(&self, request: Request) -> bool {
         match request {
             Request::Write(value) => value.index() < self.writes.into(),
             Request::Read(Read(number)) => number <= self.reads,
@@ -161,49 +161,49 @@ impl Clients {
     }
 
     /// Closes a request; false if it is not open.
-    pub fn close(&mut self, request: Request) -> bool {
+    pub(crate) fn close(&mut self, request: Request) -> bool {
         let position = self.open.iter().rposition(|&(open, _)| open == request);
         position.map(|position| self.open.remove(position)).is_some()
     }
 
     /// Takes back an answer that has never left its node.
-    pub fn reopen(&mut self, request: Request) {
+    pub(crate) fn reopen(&mut self, request: Request) {
         self.open.push((request, None));
     }
 
     /// The clients of a node that stops expect no answer any more.
-    pub fn disconnect(&mut self, node: Id) {
+    pub(crate) fn disconnect(&mut self, node: Id) {
         for (_, taken_by) in &mut self.open {
             taken_by.take_if(|taken_by| *taken_by == node);
         }
     }
 
-    pub fn is_open(&self, request: Request) -> bool {
+    pub(crate) fn is_open(&self, request: Request) -> bool {
         self.open.iter().any(|&(open, _)| open == request)
     }
 
     /// Whether some request has had no answer.
-    pub const fn has_open(&self) -> bool {
+    pub(crate) const fn has_open(&self) -> bool {
         !self.open.is_empty()
     }
 
     /// The last request that was made, among those that wait.
     #[inline]
-    pub fn newest(&self) -> Option<Request> {
+    pub(crate) fn newest(&self) -> Option<Request> {
         self.open.iter().rev().find(|(_, node)| node.is_some()).map(|&(request, _)| request)
     }
 
-    pub fn waiting(&self) -> impl Iterator<Item = Request> {
+    pub(crate) fn waiting(&self) -> impl Iterator<Item = Request> {
         self.taken().map(|(request, _)| request)
     }
 
     /// The waiting requests, each with the node that has taken it.
-    pub fn taken(&self) -> impl Iterator<Item = (Request, Id)> {
+    pub(crate) fn taken(&self) -> impl Iterator<Item = (Request, Id)> {
         self.open.iter().filter_map(|&(request, node)| Some((request, node?)))
     }
 
     /// Adds the clients to a fingerprint. A symmetry renaming may change the first `renamed_values` values.
-    pub fn identify(&self, renamed_values: usize, words: &mut Words) {
+    pub(crate) fn identify(&self, renamed_values: usize, words: &mut Words) {
         let used = Value::all(renamed_values.min(self.writes.into()));
         let used = used.fold(0, |bits, value| bits | 1 << value.renamed().index());
         let counts = [self.writes.into(), self.reads.into(), self.open.len() as u64, used];

@@ -17,7 +17,7 @@ pub(crate) struct Clocks {
 
 impl Clocks {
     /// Clocks that are whole seconds apart. The first is neither the earliest nor the latest.
-    pub fn new(drift: u8) -> Self {
+    pub(crate) fn new(drift: u8) -> Self {
         Self {
             drift,
             slow: Set::new(),
@@ -26,12 +26,12 @@ impl Clocks {
     }
 
     /// Begins a clock anew, before any time that its first process has read.
-    pub fn reset(&mut self, node: Id) {
+    pub(crate) fn reset(&mut self, node: Id) {
         self.now[node.index()] = 500 * TICK;
     }
 
     /// The time since the start, on the first clock.
-    pub fn elapsed_ticks(&self) -> u64 {
+    pub(crate) fn elapsed_ticks(&self) -> u64 {
         self.now[0].saturating_sub(Self::new(0).now[0]) / TICK
     }
 
@@ -40,16 +40,16 @@ impl Clocks {
     }
 
     /// The time on a fast clock until a node's clock shows `deadline`.
-    pub fn until(&self, node: Id, deadline: u64) -> u64 {
+    pub(crate) fn until(&self, node: Id, deadline: u64) -> u64 {
         deadline.saturating_sub(self.now[node.index()]) * self.slowness(node.index()) / 100
     }
 
     /// Converts a duration on a fast clock to this node's clock. It rounds so that the drift stays within its bound.
-    pub fn measured(&self, node: usize, time: u64) -> u64 {
+    pub(crate) fn measured(&self, node: usize, time: u64) -> u64 {
         (time * 100).div_ceil(self.slowness(node))
     }
 
-    pub fn pass(&mut self, time: u64) {
+    pub(crate) fn pass(&mut self, time: u64) {
         for node in 0..self.now.len() {
             self.now[node] += self.measured(node, time);
         }

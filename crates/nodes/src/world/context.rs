@@ -73,7 +73,7 @@ impl Default for Effects {
 
 impl Effects {
     /// Normalizes the step that had these effects: it names its actual message, and the smallest equivalent choice.
-    pub fn into_offered(self, mut step: Step) -> Step {
+    pub(crate) fn into_offered(self, mut step: Step) -> Step {
         if let Some(choice) = step.choice_mut() {
             *choice = (usize::from(*choice) % self.outcomes) as u8;
         }
@@ -87,7 +87,7 @@ impl Effects {
 }
 
 impl Context<'_> {
-    pub fn reborrow(&mut self) -> Context<'_> {
+    pub(crate) fn reborrow(&mut self) -> Context<'_> {
         let Self { id, choice, setup, timers, shared, effects, story } = self;
         Context {
             id: *id,
@@ -102,7 +102,7 @@ impl Context<'_> {
 
     /// Decides whether a write or a sync succeeds.
     #[inline]
-    pub fn use_disk(&mut self, operation: &'static str) -> io::Result<()> {
+    pub(crate) fn use_disk(&mut self, operation: &'static str) -> io::Result<()> {
         if self.effects.has_stopped {
             return Err(io::Error::other("the node has stopped"));
         }
@@ -120,7 +120,7 @@ impl Context<'_> {
     }
 
     #[track_caller]
-    pub fn send(&mut self, to: Id, message: MessageName) {
+    pub(crate) fn send(&mut self, to: Id, message: MessageName) {
         if self.effects.has_stopped {
             return;
         }
@@ -150,7 +150,7 @@ impl Context<'_> {
     }
 
     #[track_caller]
-    pub fn answer(&mut self, request: Request, answer: Answer) {
+    pub(crate) fn answer(&mut self, request: Request, answer: Answer) {
         let id = self.id;
         assert!(
             answer.fits(request),

@@ -15,12 +15,15 @@ struct Cached {
 }
 
 impl DownLog {
-    pub fn since(clock: Option<u64>) -> Self {
+    pub(super) fn since(clock: Option<u64>) -> Self {
         Self(Some(Arc::new(Cached { clock, log: OnceLock::new() })))
     }
 
     /// The log, which `start` finds at the first call. `None` if the node is up.
-    pub fn get(&self, start: impl FnOnce(Option<u64>) -> Option<LogView>) -> Option<LogView> {
+    pub(super) fn get(
+        &self,
+        start: impl FnOnce(Option<u64>) -> Option<LogView>,
+    ) -> Option<LogView> {
         let Cached { clock, log } = self.0.as_deref()?;
         log.get_or_init(|| start(*clock)).clone()
     }

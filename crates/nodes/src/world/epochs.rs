@@ -15,7 +15,7 @@ pub(crate) struct EpochAccess {
 }
 
 impl EpochAccess {
-    pub const fn of<N: Fencing, C: Assigning + Fencing>() -> Self {
+    pub(crate) const fn of<N: Fencing, C: Assigning + Fencing>() -> Self {
         fn known(node: &impl Fencing, assignment: Option<Assignment>) -> Known {
             let decision = assignment.map(|it| Decision(it.epoch, it.leader, it.isr));
             Known { epochs: node.known_epochs().0, decision }
@@ -33,7 +33,7 @@ impl EpochAccess {
     }
 
     /// Lets a scenario turn these checks off, so that none of them comes before the violation that it expects.
-    pub fn parameter<N: Node>() -> Parameter<Nodes<N>> {
+    pub(crate) fn parameter<N: Node>() -> Parameter<Nodes<N>> {
         let parameter = Parameter::new(
             "further_epochs",
             "Whether the controller epoch and the broker epochs are checked",
@@ -69,7 +69,7 @@ impl World {
 
     /// Notes what a node knows before its step, for [`World::sighting`].
     #[inline]
-    pub fn note_epochs(&self, simulator: Simulator<'_>, step: &Step, effects: &mut Effects) {
+    pub(crate) fn note_epochs(&self, simulator: Simulator<'_>, step: &Step, effects: &mut Effects) {
         if simulator.fencing.is_some() {
             let node = step.node().filter(|&it| simulator.has(it));
             effects.known = node.and_then(|it| self.known(simulator, it));
@@ -78,7 +78,7 @@ impl World {
 
     /// What a step has done with the further epochs. `has_stale_leader_epoch` tells of its message.
     #[inline]
-    pub fn sighting(
+    pub(crate) fn sighting(
         &self,
         simulator: Simulator<'_>,
         (step, effects): (&Step, &Effects),
@@ -98,7 +98,7 @@ impl World {
     }
 
     /// What a node shows at its first start.
-    pub fn first_sighting(&self, simulator: Simulator<'_>, node: Id) -> Option<Sighting> {
+    pub(crate) fn first_sighting(&self, simulator: Simulator<'_>, node: Id) -> Option<Sighting> {
         self.sighting(simulator, (&Step::Restart { node, choice: 0 }, &Effects::default()), false)
     }
 }

@@ -29,12 +29,12 @@ enum Purpose {
 
 impl World {
     #[inline]
-    pub fn identify(&self, setup: &Setup, words: &mut Words) {
+    pub(crate) fn identify(&self, setup: &Setup, words: &mut Words) {
         self.encode(setup.faults.has(Fault::Reorder), 0, Purpose::Plain, words);
     }
 
     /// Writes the identity under the current symmetry renaming.
-    pub fn identify_renamed(&self, setup: &Setup, words: &mut Words) {
+    pub(crate) fn identify_renamed(&self, setup: &Setup, words: &mut Words) {
         self.encode(
             setup.faults.has(Fault::Reorder),
             setup.renamed_values,
@@ -44,12 +44,12 @@ impl World {
     }
 
     /// Writes an identity that also has the order of each link's messages, and of each node's timers.
-    pub fn identify_in_order(&self, words: &mut Words) {
+    pub(crate) fn identify_in_order(&self, words: &mut Words) {
         self.encode(false, 0, Purpose::Liveness, words);
     }
 
     /// Writes an identity that also has all that a schedule depends on: when each timer is due, and the order of all messages.
-    pub fn identify_with_schedule(&self, words: &mut Words) {
+    pub(crate) fn identify_with_schedule(&self, words: &mut Words) {
         self.identify_in_order(words);
         for timer in self.timers() {
             words.word(timer.due.wrapping_sub(self.shared.now));

@@ -71,7 +71,7 @@ clone_in_place!(Host: copied {} cloned { process, timers, down_log });
 
 impl Host {
     /// The node, its disk and its timers, as the `Debug` text of a struct.
-    pub fn fields(&self) -> String {
+    pub(crate) fn fields(&self) -> String {
         let mut timers: Vec<_> = self.timers.set.iter().map(|it| (it.name, it.ticks)).collect();
         timers.sort_unstable();
         format!("{{ {}, timers: {timers:?} }}", self.process.fields())
@@ -80,7 +80,7 @@ impl Host {
 
 impl World {
     /// Initial state number `start`. The number encodes each node's `Io::choose` at its start, in mixed radix.
-    pub fn start(
+    pub(crate) fn start(
         simulator: Simulator<'_>,
         mut start: usize,
         mut story: Option<&mut Story>,
@@ -141,7 +141,7 @@ impl World {
 
     /// Whether a node can take a step.
     #[inline]
-    pub fn runs(&self, id: Id) -> bool {
+    pub(crate) fn runs(&self, id: Id) -> bool {
         !(self.shared.down | self.shared.paused).contains(&id)
     }
 
@@ -197,7 +197,7 @@ impl World {
 
     /// The log of a replica; for one that is down, the log that it would start with. `None` if the model has no logs.
     #[inline]
-    pub fn log(&self, simulator: Simulator<'_>, id: Id) -> Option<LogView> {
+    pub(crate) fn log(&self, simulator: Simulator<'_>, id: Id) -> Option<LogView> {
         let mut log = self.hosts[id.index()].process.log(simulator.log?.view);
         if log.is_none() {
             log = self.log_at_restart(simulator, id);

@@ -6,14 +6,14 @@ use highwater_engine::collections::Set;
 
 impl World {
     /// The running node that leads in the latest epoch, with its log.
-    pub fn leader(&self, simulator: Simulator<'_>) -> Option<(Id, LogView)> {
+    pub(crate) fn leader(&self, simulator: Simulator<'_>) -> Option<(Id, LogView)> {
         let up = Id::all(simulator.nodes).filter(|it| !self.shared.down.contains(it));
         let logs = up.filter_map(|node| Some((node, self.log(simulator, node)?)));
         logs.filter(|(_, log)| log.leads).max_by_key(|(_, log)| log.epoch)
     }
 
     /// The decisions of the controller, if it runs and shows them.
-    pub fn assignment(&self, simulator: Simulator<'_>) -> Option<Assignment> {
+    pub(crate) fn assignment(&self, simulator: Simulator<'_>) -> Option<Assignment> {
         let ask = simulator.assignment?;
         let mut shown = None;
         self.hosts[simulator.nodes].process.inspect(&mut |controller| shown = ask(controller));
@@ -21,7 +21,7 @@ impl World {
     }
 
     /// The nodes that the controller may elect, if it runs and shows them.
-    pub fn electable(&self, simulator: Simulator<'_>) -> Option<Set<Id>> {
+    pub(crate) fn electable(&self, simulator: Simulator<'_>) -> Option<Set<Id>> {
         let ask = simulator.electable?;
         let mut shown = None;
         self.hosts[simulator.nodes].process.inspect(&mut |controller| shown = ask(controller));

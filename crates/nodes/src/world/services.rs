@@ -22,11 +22,11 @@ pub(crate) struct Service {
 }
 
 impl Services {
-    pub fn of(&self, node: Id) -> Service {
+    pub(crate) fn of(&self, node: Id) -> Service {
         self.nodes[node.index()]
     }
 
-    pub fn note(&mut self, node: Id, answer: &Answer) {
+    pub(crate) fn note(&mut self, node: Id, answer: &Answer) {
         if *answer == Answer::Done {
             let before = self.latest.replace(node);
             let Service { turn, writes, .. } = before.map(|it| self.of(it)).unwrap_or_default();

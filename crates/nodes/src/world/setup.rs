@@ -137,21 +137,21 @@ pub(crate) struct Weak {
 }
 
 impl Weak {
-    pub const fn add(&mut self, kind: Kind) {
+    pub(crate) const fn add(&mut self, kind: Kind) {
         self.kinds |= 1 << kind.0;
     }
 
     #[inline]
-    pub const fn has(self, kind: Kind) -> bool {
+    pub(crate) const fn has(self, kind: Kind) -> bool {
         self.kinds >> kind.0 & 1 == 1
     }
 
     #[inline]
-    pub const fn has_any(self) -> bool {
+    pub(crate) const fn has_any(self) -> bool {
         self.kinds > 0
     }
 
-    pub const fn has_reads(self) -> bool {
+    pub(crate) const fn has_reads(self) -> bool {
         self.has(step::LEADER_READ) || self.has(step::LOCAL_READ)
     }
 }
@@ -179,7 +179,7 @@ pub(crate) enum Part {
 
 impl Part {
     /// The names in `except` and in reports.
-    pub const NAMES: [&'static str; 9] = [
+    pub(crate) const NAMES: [&'static str; 9] = [
         "catch-up",
         "follower-hw",
         "fresh-reads",
@@ -191,9 +191,9 @@ impl Part {
         "deaf-leaders",
     ];
 
-    pub const GRAY: [Self; 3] = [Self::BrokenLinks, Self::HungDisks, Self::DeafLeaders];
+    pub(crate) const GRAY: [Self; 3] = [Self::BrokenLinks, Self::HungDisks, Self::DeafLeaders];
 
-    pub const fn name(self) -> &'static str {
+    pub(crate) const fn name(self) -> &'static str {
         Self::NAMES[self as usize]
     }
 }
@@ -226,29 +226,29 @@ pub(crate) struct LogAccess {
 impl Setup {
     /// Whether the nodes are instances in another process, so that most steps go there.
     #[inline]
-    pub const fn keeps_instances(&self) -> bool {
+    pub(crate) const fn keeps_instances(&self) -> bool {
         self.is_hosted && self.replica.is_replayed
     }
 
     /// The longest timeout by the model's declarations alone.
     #[inline]
-    pub fn stated_timeout(&self) -> u64 {
+    pub(crate) fn stated_timeout(&self) -> u64 {
         let round = u64::from(self.recovery_ticks).div_ceil(RECOVERY_ROUNDS).max(1);
         round.max(self.longest_timeout.unwrap_or(0).into())
     }
 
     /// Whether a case can have a slow follower. Its baseline run cuts that follower off.
-    pub fn has_slow_followers(&self) -> bool {
+    pub(crate) fn has_slow_followers(&self) -> bool {
         self.survives_slow_followers && self.faults.has(Fault::Cut)
     }
 
     /// Whether the model claims this part of the gray failures.
-    pub const fn survives(&self, part: Part) -> bool {
+    pub(crate) const fn survives(&self, part: Part) -> bool {
         self.survives_gray_failures && self.exception_of(part).is_none()
     }
 
     /// The excepted part that includes this part of the gray failures, if there is one.
-    pub const fn exception_of(&self, part: Part) -> Option<Part> {
+    pub(crate) const fn exception_of(&self, part: Part) -> Option<Part> {
         match part {
             _ if !self.checks(part) => Some(part),
             Part::DeafLeaders => self.exception_of(Part::BrokenLinks),
@@ -256,55 +256,55 @@ impl Setup {
         }
     }
 
-    pub const fn must_catch_up(&self) -> bool {
+    pub(crate) const fn must_catch_up(&self) -> bool {
         self.log.is_some() && self.checks(Part::CatchUp)
     }
 
     /// Whether requests get answers even from too few replicas. Only a controller can tell them that they are too few.
-    pub const fn answers_below_minimum(&self) -> bool {
+    pub(crate) const fn answers_below_minimum(&self) -> bool {
         self.answers_every_request && self.controller.is_some()
     }
 
     /// A finished hint, with its [calls](crate::api::call::Call) in the language of the nodes.
-    pub fn translated(&self, hint: String) -> String {
+    pub(crate) fn translated(&self, hint: String) -> String {
         self.declared.wording.iter().fold(hint, |text, (rust, own)| text.replace(rust, own))
     }
 
     /// Number of nodes, with the controller.
     #[inline]
-    pub fn hosts(&self) -> usize {
+    pub(crate) fn hosts(&self) -> usize {
         self.nodes + usize::from(self.controller.is_some())
     }
 
     /// The index of a node among the hosts and in pictures.
     #[inline]
-    pub fn host_index(&self, id: Id) -> usize {
+    pub(crate) fn host_index(&self, id: Id) -> usize {
         id.index().min(self.nodes)
     }
 
     /// The node with this index among the hosts.
     #[inline]
-    pub fn id(&self, host_index: usize) -> Id {
+    pub(crate) fn id(&self, host_index: usize) -> Id {
         if host_index < self.nodes { Id::new(host_index) } else { Id::CONTROLLER }
     }
 
     /// All nodes, with the controller.
     #[inline]
-    pub fn ids(&self) -> impl Iterator<Item = Id> + Clone {
+    pub(crate) fn ids(&self) -> impl Iterator<Item = Id> + Clone {
         (0..self.hosts()).map(|host_index| self.id(host_index))
     }
 
-    pub fn all(&self) -> Set<Id> {
+    pub(crate) fn all(&self) -> Set<Id> {
         self.ids().collect()
     }
 
     #[inline]
-    pub fn has(&self, id: Id) -> bool {
+    pub(crate) fn has(&self, id: Id) -> bool {
         id.index() < self.nodes || id == Id::CONTROLLER && self.controller.is_some()
     }
 
     #[inline]
-    pub fn role(&self, id: Id) -> &Role {
+    pub(crate) fn role(&self, id: Id) -> &Role {
         match &self.controller {
             Some(controller) if id == Id::CONTROLLER => controller,
             _ => &self.replica,
@@ -313,7 +313,7 @@ impl Setup {
 
     /// Draws the choice of a step, if its node makes any.
     #[inline]
-    pub fn draw_choice(&self, step: &mut Step, dice: &mut Dice) {
+    pub(crate) fn draw_choice(&self, step: &mut Step, dice: &mut Dice) {
         let any = self.replica.chooses || self.controller.as_ref().is_some_and(|it| it.chooses);
         if any
             && step.node().is_some_and(|node| self.role(node).chooses)
@@ -324,23 +324,23 @@ impl Setup {
     }
 
     /// A message in reports and pictures.
-    pub fn message_in_words(&self, message: &MessageName) -> String {
+    pub(crate) fn message_in_words(&self, message: &MessageName) -> String {
         (self.message_summary)(message).unwrap_or_else(|| brief(&beginning_of(message, READ_MAX)))
     }
 
     /// Whether each link keeps the order of its messages.
     #[inline]
-    pub fn is_fifo(&self) -> bool {
+    pub(crate) fn is_fifo(&self) -> bool {
         !self.faults.has(Fault::Reorder)
     }
 
     #[inline]
-    pub const fn checks(&self, part: Part) -> bool {
+    pub(crate) const fn checks(&self, part: Part) -> bool {
         self.excepted_parts[part as usize].is_none()
     }
 
     #[inline]
-    pub fn excepts(&self, invariant: PropertyId) -> bool {
+    pub(crate) fn excepts(&self, invariant: PropertyId) -> bool {
         self.excepted.iter().any(|(excepted, _)| excepted.index() == invariant.index())
     }
 }

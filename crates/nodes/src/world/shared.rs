@@ -48,7 +48,7 @@ pub(crate) struct Disks {
 
 impl Disks {
     /// Counts a write or a sync. Returns whether it fails.
-    pub fn count_operation(&mut self, node: Id) -> bool {
+    pub(crate) fn count_operation(&mut self, node: Id) -> bool {
         let failing = &mut self.failing[node.index()];
         let fails = *failing == 1;
         *failing = failing.saturating_sub(1);
@@ -57,7 +57,7 @@ impl Disks {
 
     /// One node's disk faults and nonces, packed into a number; 0 if it has had none. Checkpoints store fingerprints of
     /// this number, so new faults take its four highest bits.
-    pub fn of(&self, node: Id) -> u32 {
+    pub(crate) fn of(&self, node: Id) -> u32 {
         const FIRST_NEW: usize = Fault::ClockReset as usize + 1;
         const { assert!(faults::COUNT <= FIRST_NEW + 4) };
         let Self { hit, stopped, failing, nonces, damaged: _ } = self;
@@ -79,7 +79,7 @@ pub(crate) struct Local {
 
 impl Shared {
     /// A throwaway [`Shared`], for a step whose effects are discarded.
-    pub fn isolated(node: Id, Local { clock, failing, nonce }: Local) -> Self {
+    pub(crate) fn isolated(node: Id, Local { clock, failing, nonce }: Local) -> Self {
         let mut shared = Self { clients: Clients::all_served(), ..Self::default() };
         if let Some(clock) = clock {
             let mut clocks = Box::new(Clocks::new(0));
@@ -95,31 +95,31 @@ impl Shared {
     }
 
     #[inline]
-    pub fn local(&self, node: Id) -> Local {
+    pub(crate) fn local(&self, node: Id) -> Local {
         let of_disks = |disks: &Disks| (disks.failing[node.index()], disks.nonces[node.index()]);
         let (failing, nonce) = self.disks.as_deref().map_or((0, 0), of_disks);
         Local { clock: self.clock(node), failing, nonce }
     }
 
     #[inline]
-    pub fn clock(&self, node: Id) -> Option<u64> {
+    pub(crate) fn clock(&self, node: Id) -> Option<u64> {
         self.clocks.as_ref().map(|clocks| clocks.now[node.index()])
     }
 
     #[inline]
-    pub fn stopped(&self) -> Set<Id> {
+    pub(crate) fn stopped(&self) -> Set<Id> {
         self.disks.as_ref().map_or(Set::new(), |disks| disks.stopped)
     }
 
     /// The nodes whose data has been damaged. They may refuse to start.
     #[inline]
-    pub fn damaged(&self) -> Set<Id> {
+    pub(crate) fn damaged(&self) -> Set<Id> {
         self.disks.as_ref().map_or(Set::new(), |disks| disks.damaged)
     }
 
     /// The nodes that count against the limit of a fault.
     #[inline]
-    pub fn hit_by(&self, fault: Fault) -> Set<Id> {
+    pub(crate) fn hit_by(&self, fault: Fault) -> Set<Id> {
         match (fault, &self.disks) {
             (Fault::Pause, _) => self.paused,
             (Fault::Crash, _) => self.down,
@@ -133,7 +133,7 @@ impl Shared {
     }
 
     /// Records a fault, if a limit or a later check needs it. Otherwise it would only split equal states.
-    pub fn note(&mut self, fault: Fault, node: Id, is_limited: bool) {
+    pub(crate) fn note(&mut self, fault: Fault, node: Id, is_limited: bool) {
         let damages = fault.is(Attribute::InsideDisk) && fault.is(Attribute::LosesSynced);
         match fault {
             _ if !is_limited && !damages => {}

@@ -27,19 +27,19 @@ pub(crate) struct Simulator<'m> {
 
 impl Simulator<'_> {
     /// The commands that an operator may give a node.
-    pub fn actions(self, node: Id) -> impl Iterator<Item = Action> {
+    pub(crate) fn actions(self, node: Id) -> impl Iterator<Item = Action> {
         let role = self.setup.role(node);
         role.actions.iter().copied().filter(move |it| (role.has_action)(self.config, it.name()))
     }
 
     /// The bound on the drift of clocks, if there are any.
-    pub fn drift(self) -> Option<u8> {
+    pub(crate) fn drift(self) -> Option<u8> {
         (self.clock_drift)(self.config)
     }
 
     /// [`Node::most_lossy`](crate::Node::most_lossy), if `fault` counts against it.
     #[inline]
-    pub fn most_lossy(self, fault: Fault) -> Option<usize> {
+    pub(crate) fn most_lossy(self, fault: Fault) -> Option<usize> {
         match fault {
             Fault::PowerLoss | Fault::LoseDisk => (self.setup.most_lossy)(self.config),
             _ => None,
@@ -47,7 +47,7 @@ impl Simulator<'_> {
     }
 
     /// Whether the model has declared what an [optional](step::OPTIONAL) kind of steps needs.
-    pub fn declares(self, kind: Kind) -> bool {
+    pub(crate) fn declares(self, kind: Kind) -> bool {
         match step::fault_of(kind) {
             Some(fault) => {
                 self.faults.has(fault)

@@ -14,7 +14,7 @@ const NO_CLOCKS: &str = "the model has no clocks";
 impl World {
     /// The timers of all nodes.
     #[inline]
-    pub fn timers(&self) -> impl Iterator<Item = &Timer> + Clone {
+    pub(crate) fn timers(&self) -> impl Iterator<Item = &Timer> + Clone {
         self.hosts.iter().flat_map(|host| &host.timers.set)
     }
 
@@ -39,12 +39,12 @@ impl World {
 
     /// Whether no other timer must fire first.
     #[inline]
-    pub fn can_fire(&self, setup: &Setup, node: Id, timer: &Timer) -> bool {
+    pub(crate) fn can_fire(&self, setup: &Setup, node: Id, timer: &Timer) -> bool {
         self.shared.clocks.is_none() || self.until(node, timer) <= self.slack(setup)
     }
 
     /// The time until a punctual timer fires, if that is at most `time`. Without clocks: 0, if it fires in this tick.
-    pub fn due_within(&self, node: Id, timer: &Timer, time: u64) -> Option<u64> {
+    pub(crate) fn due_within(&self, node: Id, timer: &Timer, time: u64) -> Option<u64> {
         let until = self.until(node, timer);
         let is_due =
             if self.shared.clocks.is_some() { until <= time } else { timer.due <= self.shared.now };
@@ -53,7 +53,7 @@ impl World {
 
     /// The time until the next timer of a running node is due, in the unit of clocks. At the nodes that are
     /// `hung`, timers of 0 ticks do not count.
-    pub fn time_until_timer(&self, setup: &Setup, hung: Set<Id>) -> u64 {
+    pub(crate) fn time_until_timer(&self, setup: &Setup, hung: Set<Id>) -> u64 {
         let until = |node, timer: &Timer| match self.shared.clocks {
             Some(_) => self.until(node, timer),
             None => timer.due.saturating_sub(self.shared.now) * TICK,
@@ -67,13 +67,13 @@ impl World {
     }
 
     /// The ticks since a timer was due.
-    pub fn lateness(&self, node: Id, timer: &Timer) -> u64 {
+    pub(crate) fn lateness(&self, node: Id, timer: &Timer) -> u64 {
         let by_clock = self.shared.clock(node).map(|it| it.saturating_sub(timer.deadline) / TICK);
         by_clock.unwrap_or(self.shared.now.saturating_sub(timer.due))
     }
 
     /// The timers of running nodes that are due within `time`, in the order of their deadlines.
-    pub fn due_timers(&self, setup: &Setup, time: u64) -> Vec<(Id, &'static str)> {
+    pub(crate) fn due_timers(&self, setup: &Setup, time: u64) -> Vec<(Id, &'static str)> {
         let mut due = Vec::new();
         for node in setup.ids().filter(|&node| self.runs(node)) {
             let timers = self.hosts[setup.host_index(node)].timers.set.iter();
@@ -137,7 +137,7 @@ impl World {
     }
 
     /// The longest possible wait.
-    pub fn slack_ticks(&self, setup: &Setup) -> u16 {
+    pub(crate) fn slack_ticks(&self, setup: &Setup) -> u16 {
         (self.slack(setup) / TICK).try_into().unwrap_or(u16::MAX)
     }
 

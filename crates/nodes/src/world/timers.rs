@@ -24,7 +24,7 @@ pub(crate) struct Timers {
 clone_in_place!(Timers: copied { set } cloned {});
 
 impl Timers {
-    pub fn set(&mut self, name: &'static str, ticks: u16, now: u64, clock: u64) {
+    pub(crate) fn set(&mut self, name: &'static str, ticks: u16, now: u64, clock: u64) {
         self.take(name);
         self.set.push(Timer {
             name,
@@ -34,11 +34,11 @@ impl Timers {
         });
     }
 
-    pub fn get(&self, name: &str) -> Option<&Timer> {
+    pub(crate) fn get(&self, name: &str) -> Option<&Timer> {
         self.set.iter().find(|timer| timer.name == name)
     }
 
-    pub fn take(&mut self, name: &str) -> Option<Timer> {
+    pub(crate) fn take(&mut self, name: &str) -> Option<Timer> {
         let position = self.set.iter().position(|timer| timer.name == name)?;
         Some(self.set.remove(position))
     }

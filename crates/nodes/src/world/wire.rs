@@ -50,44 +50,44 @@ impl InFlight {
 
 impl Wire {
     #[inline]
-    pub fn len(&self) -> usize {
+    pub(crate) fn len(&self) -> usize {
         self.network.in_flight()
     }
 
     #[inline]
-    pub fn messages(&self) -> impl Iterator<Item = InFlight> {
+    pub(crate) fn messages(&self) -> impl Iterator<Item = InFlight> {
         self.network.messages().enumerate().map(InFlight::new)
     }
 
     /// The messages in reverse order.
     #[inline]
-    pub fn newest(&self) -> impl Iterator<Item = InFlight> {
+    pub(crate) fn newest(&self) -> impl Iterator<Item = InFlight> {
         self.network.messages().enumerate().rev().map(InFlight::new)
     }
 
     /// The messages of one link, the oldest first.
     #[inline]
-    pub fn between(&self, from: Id, to: Id) -> impl Iterator<Item = InFlight> {
+    pub(crate) fn between(&self, from: Id, to: Id) -> impl Iterator<Item = InFlight> {
         let (from, to): (NodeId, NodeId) = (from.into(), to.into());
         let all = self.network.messages().enumerate();
         all.filter(move |(_, (_, it))| it.source == from && it.destination == to).map(InFlight::new)
     }
 
     #[inline]
-    pub fn content(&self, message: InFlight) -> &MessageName {
+    pub(crate) fn content(&self, message: InFlight) -> &MessageName {
         self.contents.get(message.slot).as_ref().expect("a slot in use has a message")
     }
 
     /// The message as a step names it.
     #[inline]
-    pub fn name(&self, message: InFlight) -> MessageName {
+    pub(crate) fn name(&self, message: InFlight) -> MessageName {
         let mut name = self.content(message).clone();
         name.is_oldest = self.is_oldest(message);
         name
     }
 
     #[inline]
-    pub fn is_oldest(&self, message: InFlight) -> bool {
+    pub(crate) fn is_oldest(&self, message: InFlight) -> bool {
         self.between(message.from, message.to)
             .next()
             .is_some_and(|first| first.position == message.position)
@@ -95,7 +95,7 @@ impl Wire {
 
     /// The number of messages that must arrive before this one, on a FIFO link. A duplicate arrives at any time after
     /// its original, so it waits only for that, and nothing waits for it.
-    pub fn ahead_of(&self, message: InFlight) -> usize {
+    pub(crate) fn ahead_of(&self, message: InFlight) -> usize {
         let is_copy = self.content(message).is_copy;
         let is_ahead = |it: &InFlight| it.id < message.id || is_copy && it.id == message.id;
         let link = self.between(message.from, message.to);
@@ -104,7 +104,7 @@ impl Wire {
 
     /// Whether a message can arrive next on a FIFO link.
     #[inline]
-    pub fn is_next(&self, message: InFlight) -> bool {
+    pub(crate) fn is_next(&self, message: InFlight) -> bool {
         let mut link = self.between(message.from, message.to);
         link.find(|&it| !self.content(it).is_copy).is_none_or(|first| {
             first.position == message.position
@@ -113,7 +113,7 @@ impl Wire {
     }
 
     /// Adds a copy of a message.
-    pub fn duplicate(&mut self, message: InFlight, is_fifo: bool) {
+    pub(crate) fn duplicate(&mut self, message: InFlight, is_fifo: bool) {
         self.inject(NetworkFault::Duplicate(message.position));
         let copy = self.messages().last().expect("the copy is in flight");
         if let Some(name) = self.contents.get_mut(copy.slot) {
@@ -123,7 +123,7 @@ impl Wire {
 
     /// The message that a step names: the oldest equal one, or else the newest of the most similar ones. If
     /// `is_in_order`, it must be able to arrive next on a FIFO link.
-    pub fn find(
+    pub(crate) fn find(
         &self,
         from: Id,
         to: Id,
@@ -161,7 +161,13 @@ impl Wire {
     }
 
     /// Whether a link has at least this number of messages that equal `message`.
-    pub fn has_copies(&self, from: Id, to: Id, message: &MessageName, copies: usize) -> bool {
+    pub(crate) fn has_copies(
+        &self,
+        from: Id,
+        to: Id,
+        message: &MessageName,
+        copies: usize,
+    ) -> bool {
         let Some(last) = copies.checked_sub(1) else { return true };
         let mut link = self.between(from, to);
         let Some(first) = link.next() else { return false };
@@ -171,37 +177,37 @@ impl Wire {
         others > last || others == last && is_equal(&first)
     }
 
-    pub fn next_id(&self) -> MessageId {
+    pub(crate) fn next_id(&self) -> MessageId {
         self.network.next_id()
     }
 
     /// Sends a message over a link that is not cut.
-    pub fn send(&mut self, from: Id, to: Id, message: MessageName) {
+    pub(crate) fn send(&mut self, from: Id, to: Id, message: MessageName) {
         let (slot, content) = self.contents.take();
         *content = Some(message);
         self.network.send(from.into(), to.into(), slot, || (), &mut Untraced);
     }
 
-    pub fn take(&mut self, message: InFlight) -> MessageName {
+    pub(crate) fn take(&mut self, message: InFlight) -> MessageName {
         self.inject(NetworkFault::Drop(message.position));
         self.contents.release(message.slot);
         self.contents.get_mut(message.slot).take().expect("a slot in use has a message")
     }
 
     /// Applies a fault that names an existing message, or a link.
-    pub fn inject(&mut self, fault: NetworkFault) {
+    pub(crate) fn inject(&mut self, fault: NetworkFault) {
         let Self { network, contents } = self;
         let injected = network.inject::<(), _>(fault, |slot| contents.copy(slot), &mut Untraced);
         debug_assert!(injected.is_ok());
     }
 
     #[inline]
-    pub fn is_cut(&self, from: Id, to: Id) -> bool {
+    pub(crate) fn is_cut(&self, from: Id, to: Id) -> bool {
         self.network.is_cut(from.into(), to.into())
     }
 
     #[inline]
-    pub fn cut_from(&self, from: Id) -> impl Iterator<Item = Id> + use<> {
+    pub(crate) fn cut_from(&self, from: Id) -> impl Iterator<Item = Id> + use<> {
         let cut: NodeSet = self.network.cut_from(from.into());
         cut.iter().map(|to: NodeId| Id::new(to.index()))
     }

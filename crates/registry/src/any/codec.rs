@@ -6,7 +6,7 @@ use highwater_engine::run::Scenario;
 use highwater_fuzzing::Codec;
 
 /// The codec of a concrete model, for its scenarios as `AnyModel`.
-pub struct AnyCodec<M: Checked>(pub Box<dyn Codec<M>>);
+pub(crate) struct AnyCodec<M: Checked>(pub Box<dyn Codec<M>>);
 
 impl<M: Checked> Codec<AnyModel> for AnyCodec<M> {
     fn decode(&self, model: &AnyModel, bytes: &[u8]) -> Result<Scenario<AnyModel>, String> {

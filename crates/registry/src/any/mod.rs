@@ -11,13 +11,12 @@ mod object;
 mod source;
 mod values;
 
-#[doc(hidden)]
-pub use codec::AnyCodec;
+pub(crate) use codec::AnyCodec;
 #[doc(hidden)]
 pub use source::sequences;
 pub(crate) use source::typed_sequences;
+pub use values::AnyOperation;
 pub(crate) use values::is_unit;
-pub use values::{AnyAnswer, AnyGhost, AnyOperation, AnyState};
 
 use crate::any::object::ModelObject;
 use crate::any::values::{downcast, typed, untyped};
@@ -88,7 +87,7 @@ impl AnyModel {
     ///
     /// # Panics
     /// If it has another type.
-    pub fn scenario_of<M: Checked>(scenario: &Scenario<Self>) -> Scenario<M> {
+    pub(crate) fn scenario_of<M: Checked>(scenario: &Scenario<Self>) -> Scenario<M> {
         let Scenario { model, start, operations } = scenario;
         Scenario {
             model: model.of::<M>().clone(),

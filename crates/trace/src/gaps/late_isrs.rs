@@ -18,7 +18,7 @@ pub(crate) struct LateIsrs {
 }
 
 impl LateIsrs {
-    pub fn of(TraceFile { trace, extras, .. }: &TraceFile) -> Self {
+    pub(crate) fn of(TraceFile { trace, extras, .. }: &TraceFile) -> Self {
         let (header, mut late) = (&trace.header, Self::default());
         let ids = |names: Vec<&str>| -> NodeSet {
             names
@@ -60,7 +60,7 @@ impl LateIsrs {
     }
 
     /// Removes the lines that are certainly late.
-    pub fn remove_from(file: &mut TraceFile) {
+    pub(crate) fn remove_from(file: &mut TraceFile) {
         let (late, mut ranks) = (Self::of(file).certain, 0..);
         file.trace.lines.retain(|(_, it)| {
             !matches!(it, Line::Isr { .. })
@@ -69,12 +69,12 @@ impl LateIsrs {
     }
 
     /// The index of the next line after this one that may be late.
-    pub fn next_possible(&self, index: usize) -> Option<usize> {
+    pub(crate) fn next_possible(&self, index: usize) -> Option<usize> {
         self.possible.iter().map(|it| it.0).find(|&it| it > index)
     }
 
     /// Other choices of the late lines up to this index: any of the latest changes, or all changes.
-    pub fn alternatives(&self, index: usize) -> impl Iterator<Item = Authors> {
+    pub(crate) fn alternatives(&self, index: usize) -> impl Iterator<Item = Authors> {
         /// Each choice costs a run of the trace. Older changes share the last bit.
         const BITS: usize = 5;
         let changes = &self.possible[..self.possible.partition_point(|it| it.0 <= index)];

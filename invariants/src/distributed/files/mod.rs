@@ -270,36 +270,36 @@ pub(crate) struct ReadLine {
 
 impl Record {
     /// Whether it is this entry. Only some lines name the write.
-    pub fn is(&self, entry: Entry) -> bool {
+    pub(crate) fn is(&self, entry: Entry) -> bool {
         let writes = self.entry.write().zip(entry.write());
         self.entry.content() == entry.content() && writes.is_none_or(|(one, other)| one == other)
     }
 
     /// Whether a leader of a later epoch has committed it, perhaps without the knowledge of an earlier one.
-    pub fn is_committed_after(&self, epoch: LeaderEpoch) -> bool {
+    pub(crate) fn is_committed_after(&self, epoch: LeaderEpoch) -> bool {
         self.commits.iter().any(|it| it.epoch > epoch)
     }
 }
 
 impl Files {
     /// The record that was first claimed at an offset, and that line.
-    pub fn committed(&self, offset: Offset) -> Option<(&Record, Place)> {
+    pub(crate) fn committed(&self, offset: Offset) -> Option<(&Record, Place)> {
         let claim = self.claims.get(&offset)?.first()?;
         Some((&self.records[claim.record], claim.place))
     }
 
     /// The line that shows this record to be committed.
-    pub fn commit_of(&self, record: &Record) -> Option<Place> {
+    pub(crate) fn commit_of(&self, record: &Record) -> Option<Place> {
         let (committed, place) = self.committed(record.offset)?;
         committed.is(record.entry).then_some(place)
     }
 
     /// The nodes that have had a record, or whose files cannot show that they have not.
-    pub fn possible_copies(&self, record: &Record) -> NodeSet {
+    pub(crate) fn possible_copies(&self, record: &Record) -> NodeSet {
         record.copies.iter().chain(self.overview.likely_hiding(record.offset).iter()).collect()
     }
 
-    pub fn records_of(&self, write: WriteId) -> impl Iterator<Item = &Record> + Clone {
+    pub(crate) fn records_of(&self, write: WriteId) -> impl Iterator<Item = &Record> + Clone {
         self.of_write.get(&write).into_iter().flatten().map(|&it| &self.records[it])
     }
 }

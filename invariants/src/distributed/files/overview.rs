@@ -42,7 +42,7 @@ pub(crate) struct Overview {
 }
 
 impl Overview {
-    pub fn of(cluster: Cluster, files: &[Vec<Logged>]) -> Self {
+    pub(crate) fn of(cluster: Cluster, files: &[Vec<Logged>]) -> Self {
         let mut overview = Self {
             cluster,
             owners: writers::owners(files),
@@ -115,29 +115,29 @@ impl Overview {
         }
     }
 
-    pub fn has_file(&self, node: NodeId) -> bool {
+    pub(crate) fn has_file(&self, node: NodeId) -> bool {
         self.initial_log_ends.contains_key(&node)
     }
 
     /// Whether a file has the elections of others, as that of no known node has.
-    pub fn is_of_controller(&self, file: usize) -> bool {
+    pub(crate) fn is_of_controller(&self, file: usize) -> bool {
         self.controller_files.contains(&file)
             && self.controller_files.iter().all(|&it| self.owners[it].is_empty())
     }
 
     /// Whether there is a file for each node.
-    pub fn is_complete(&self) -> bool {
+    pub(crate) fn is_complete(&self) -> bool {
         self.initial_log_ends.len() + self.empty_files >= self.cluster.nodes
     }
 
     /// Up to this offset, a node may have had records that no file shows.
-    pub fn initial_log_end(&self, node: NodeId) -> Offset {
+    pub(crate) fn initial_log_end(&self, node: NodeId) -> Offset {
         let without_file = if self.is_complete() { Offset::ZERO } else { UNKNOWN_END };
         self.initial_log_ends.get(&node).copied().unwrap_or(without_file)
     }
 
     /// The nodes that may have had a record at this offset without a line that shows it.
-    pub fn hiding(&self, offset: Offset) -> NodeSet {
+    pub(crate) fn hiding(&self, offset: Offset) -> NodeSet {
         NodeSet::first(self.cluster.nodes)
             .iter()
             .filter(|&it| self.initial_log_end(it) >= offset)
@@ -145,38 +145,38 @@ impl Overview {
     }
 
     /// Those of them whose files are missing, or look rotated.
-    pub fn likely_hiding(&self, offset: Offset) -> NodeSet {
+    pub(crate) fn likely_hiding(&self, offset: Offset) -> NodeSet {
         self.hiding(offset).without(self.unrotated)
     }
 
     /// The number of crashes of a node that may lie between any two lines of a file, which does not show its restarts.
-    pub fn unseen_crashes(&self, file: usize, node: NodeId) -> usize {
+    pub(crate) fn unseen_crashes(&self, file: usize, node: NodeId) -> usize {
         let crashes = self.crashes.get(&node).filter(|_| !self.restarts.contains(&(file, node)));
         crashes.copied().unwrap_or_default()
     }
 
     /// Whether a leader has no successor. One would come from its ISR, and log its election.
-    pub fn is_last_leader(&self, action: LeaderAction) -> bool {
+    pub(crate) fn is_last_leader(&self, action: LeaderAction) -> bool {
         let has_files = |isr: NodeSet| !isr.is_empty() && isr.iter().all(|it| self.has_file(it));
         action.epoch == self.last_epoch && (self.is_complete() || action.isr.is_some_and(has_files))
     }
 
     /// Whether a node has surely acted as the leader: it has no successor, or its file would have shown one. No
     /// `fetch` shows that it succeeds itself.
-    pub fn is_surely_leader(&self, action: LeaderAction) -> bool {
+    pub(crate) fn is_surely_leader(&self, action: LeaderAction) -> bool {
         self.is_last_leader(action)
             || self.with_fetches.contains(action.node)
                 && (self.has_own_elections || self.last_term(action.node) <= Some(action.epoch))
     }
 
     /// The last epoch in which a node leads.
-    pub fn last_term(&self, node: NodeId) -> Option<LeaderEpoch> {
+    pub(crate) fn last_term(&self, node: NodeId) -> Option<LeaderEpoch> {
         let mut terms = self.terms.range((node, LeaderEpoch(0))..=(node, LeaderEpoch(u32::MAX)));
         terms.next_back().map(|(&(_, epoch), _)| epoch)
     }
 
     /// Whether a node that knows of `epoch` may believe that it leads at a line.
-    pub fn may_lead(&self, node: NodeId, epoch: LeaderEpoch, place: Place) -> bool {
+    pub(crate) fn may_lead(&self, node: NodeId, epoch: LeaderEpoch, place: Place) -> bool {
         let next = self.terms.range((node, epoch)..=(node, LeaderEpoch(u32::MAX))).next();
         let has_begun = |own: Place| own.0 != place.0 || own < place;
         let is_unknown = !self.leaders.contains_key(&epoch)
@@ -185,12 +185,12 @@ impl Overview {
     }
 
     /// Whether nothing suggests that an election of this node is missing.
-    pub fn shows_elections_of(&self, node: NodeId) -> bool {
+    pub(crate) fn shows_elections_of(&self, node: NodeId) -> bool {
         self.initial_log_end(node) == Offset::ZERO && self.leaders.contains_key(&self.last_epoch)
     }
 
     /// What a leader has demanded, if its file shows that the ISR was too small.
-    pub fn small_isr(&self, action: LeaderAction) -> Option<Demand> {
+    pub(crate) fn small_isr(&self, action: LeaderAction) -> Option<Demand> {
         Some(Demand { isr: action.isr?, minimum: self.cluster.minimum })
             .filter(|it| it.has_small_isr())
     }

@@ -55,14 +55,14 @@ pub(super) enum Status {
 
 impl Replica {
     /// The greatest end that its log can have.
-    pub fn end(&self) -> Offset {
+    pub(super) fn end(&self) -> Offset {
         self.log
             .last_key_value()
             .map_or(self.unlogged_end, |(&offset, _)| offset.max(self.unlogged_end))
     }
 
     /// It takes part in the protocol again, so a later cut of its log is no loss in a crash.
-    pub fn resume(&mut self) {
+    pub(super) fn resume(&mut self) {
         if self.status == Status::Recovering {
             self.status = Status::Running;
         }

@@ -65,12 +65,12 @@ pub(super) struct LogBefore {
 
 impl LogBefore {
     #[inline]
-    pub fn has_changed<V: View>(self, view: &V) -> bool {
+    pub(super) fn has_changed<V: View>(self, view: &V) -> bool {
         LogIdentity::of(view, self.leader) != self.identity
     }
 
     /// Its length then and now.
-    pub fn lengths<V: View>(self, view: &V) -> [usize; 2] {
+    pub(super) fn lengths<V: View>(self, view: &V) -> [usize; 2] {
         [self.identity.entries, view.log(self.leader).len()]
     }
 }

@@ -7,7 +7,7 @@ use highwater_engine::collections::{Map, Set};
 use highwater_nodes::Id;
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
-pub struct CatchUps {
+pub(crate) struct CatchUps {
     progress: Map<Id, Progress, 8>,
     /// Since the last lag timeout, these have caught up, have gained records outside the ISR, or were ready to join it.
     caught_up: Set<Id>,
@@ -27,11 +27,16 @@ struct Progress {
 }
 
 impl CatchUps {
-    pub fn broker_epoch(&self, id: Id) -> Option<BrokerEpoch> {
+    pub(crate) fn broker_epoch(&self, id: Id) -> Option<BrokerEpoch> {
         self.progress.get(&id)?.broker_epoch
     }
 
-    pub fn on_fetch(&mut self, id: Id, fetch: Fetch, leader: &LeaderView<'_>) -> Option<Proposal> {
+    pub(crate) fn on_fetch(
+        &mut self,
+        id: Id,
+        fetch: Fetch,
+        leader: &LeaderView<'_>,
+    ) -> Option<Proposal> {
         let Fetch { broker_epoch, round, .. } = fetch;
         let end = fetch.end.offset;
         let partition = leader.replica.partition;
@@ -88,7 +93,7 @@ impl CatchUps {
         }
     }
 
-    pub fn on_lag_timeout(&mut self, leader: &LeaderView<'_>) -> Option<Proposal> {
+    pub(crate) fn on_lag_timeout(&mut self, leader: &LeaderView<'_>) -> Option<Proposal> {
         let partition = leader.replica.partition;
         let caught_up = std::mem::take(&mut self.caught_up);
         let kept = partition.isr & (caught_up | [leader.id].into());
@@ -96,11 +101,11 @@ impl CatchUps {
     }
 
     /// Stops waiting for those that have gained nothing since the last lag timeout.
-    pub fn expire(&mut self) {
+    pub(crate) fn expire(&mut self) {
         self.catching_up = self.catching_up & self.caught_up;
     }
 
-    pub fn limit(&self, members: Set<Id>, leader: &LeaderView<'_>) -> Mark {
+    pub(crate) fn limit(&self, members: Set<Id>, leader: &LeaderView<'_>) -> Mark {
         let mut limit = leader.mark;
         for id in members | self.catching_up {
             let progress = self.progress.get(&id).copied().unwrap_or_default();

@@ -16,13 +16,13 @@ use targets::Targets;
 
 /// How far a broker is, with records and with reads.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
-pub struct Mark {
+pub(crate) struct Mark {
     pub end: Offset,
     pub round: Round,
 }
 
 /// The leader by which the followers are measured.
-pub struct LeaderView<'l> {
+pub(crate) struct LeaderView<'l> {
     pub id: Id,
     pub replica: &'l Replica,
     pub rules: &'l Settings,
@@ -33,7 +33,7 @@ pub struct LeaderView<'l> {
 
 impl LeaderView<'_> {
     /// The records that a joiner needs: all that may be committed.
-    pub fn needed(&self) -> Offset {
+    pub(crate) fn needed(&self) -> Offset {
         let inherited = if self.rules.join_with_inherited { self.inherited } else { 0 };
         self.replica.high_watermark.max(inherited)
     }
@@ -41,13 +41,13 @@ impl LeaderView<'_> {
 
 /// What a leader knows of its followers.
 #[derive(Clone, PartialEq, Eq)]
-pub enum Followers {
+pub(crate) enum Followers {
     ByTargets(Targets),
     ByCatchUps(CatchUps),
 }
 
 impl Followers {
-    pub fn new(in_sync: Set<Id>, rules: &Settings) -> Self {
+    pub(crate) fn new(in_sync: Set<Id>, rules: &Settings) -> Self {
         if rules.judge_by_targets {
             Self::ByTargets(Targets::new(in_sync))
         } else {
@@ -55,27 +55,32 @@ impl Followers {
         }
     }
 
-    pub fn broker_epoch(&self, id: Id) -> Option<BrokerEpoch> {
+    pub(crate) fn broker_epoch(&self, id: Id) -> Option<BrokerEpoch> {
         match self {
             Self::ByTargets(it) => it.broker_epoch(id),
             Self::ByCatchUps(it) => it.broker_epoch(id),
         }
     }
 
-    pub fn on_fetch(&mut self, id: Id, fetch: Fetch, leader: &LeaderView<'_>) -> Option<Proposal> {
+    pub(crate) fn on_fetch(
+        &mut self,
+        id: Id,
+        fetch: Fetch,
+        leader: &LeaderView<'_>,
+    ) -> Option<Proposal> {
         match self.update(leader) {
             Self::ByTargets(it) => it.on_fetch(id, fetch, leader),
             Self::ByCatchUps(it) => it.on_fetch(id, fetch, leader),
         }
     }
 
-    pub fn on_refused_fetch(&mut self, id: Id, fetch: Fetch, leader: &LeaderView<'_>) {
+    pub(crate) fn on_refused_fetch(&mut self, id: Id, fetch: Fetch, leader: &LeaderView<'_>) {
         if let Self::ByTargets(it) = self.update(leader) {
             it.on_refused_fetch(id, fetch, leader);
         }
     }
 
-    pub fn on_lag_timeout(&mut self, leader: &LeaderView<'_>) -> Option<Proposal> {
+    pub(crate) fn on_lag_timeout(&mut self, leader: &LeaderView<'_>) -> Option<Proposal> {
         match self {
             Self::ByTargets(it) => it.on_lag_timeout(leader),
             Self::ByCatchUps(it) => it.on_lag_timeout(leader),
@@ -83,13 +88,13 @@ impl Followers {
     }
 
     /// Returns whether the HW may wait for fewer followers now.
-    pub fn on_tick(&mut self) -> bool {
+    pub(crate) fn on_tick(&mut self) -> bool {
         let Self::ByCatchUps(it) = self else { return false };
         it.expire();
         true
     }
 
-    pub fn limit(&self, members: Set<Id>, leader: &LeaderView<'_>) -> Mark {
+    pub(crate) fn limit(&self, members: Set<Id>, leader: &LeaderView<'_>) -> Mark {
         match self {
             Self::ByTargets(it) => it.limit(members, leader),
             Self::ByCatchUps(it) => it.limit(members, leader),

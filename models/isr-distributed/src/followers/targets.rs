@@ -12,7 +12,7 @@ use highwater_nodes::Id;
 
 /// What a leader knows of its followers.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub struct Targets {
+pub(crate) struct Targets {
     progress: Map<Id, Progress, 8>,
     keeping_pace: Set<Id>,
     /// Those that have got a target since the last lag timeout.
@@ -29,23 +29,28 @@ struct Progress {
 
 impl Targets {
     /// The ISR has until the first lag timeout to fetch.
-    pub const fn new(in_sync: Set<Id>) -> Self {
+    pub(crate) const fn new(in_sync: Set<Id>) -> Self {
         Self { progress: Map::new(), keeping_pace: in_sync, renewed: Set::new() }
     }
 
-    pub fn broker_epoch(&self, id: Id) -> Option<BrokerEpoch> {
+    pub(crate) fn broker_epoch(&self, id: Id) -> Option<BrokerEpoch> {
         self.get(id).broker_epoch
     }
 
     /// Notes a fetch that gets records. Returns the change of the ISR that is due.
-    pub fn on_fetch(&mut self, id: Id, fetch: Fetch, leader: &LeaderView<'_>) -> Option<Proposal> {
+    pub(crate) fn on_fetch(
+        &mut self,
+        id: Id,
+        fetch: Fetch,
+        leader: &LeaderView<'_>,
+    ) -> Option<Proposal> {
         self.note(id, fetch, leader.mark, leader.rules);
         if leader.replica.partition.isr.contains(&id) { None } else { self.next_change(leader) }
     }
 
     /// Notes a fetch that gets none. Below the log's start it gets the snapshot. Any other such log has diverged, so its
     /// end confirms nothing.
-    pub fn on_refused_fetch(&mut self, id: Id, fetch: Fetch, leader: &LeaderView<'_>) {
+    pub(crate) fn on_refused_fetch(&mut self, id: Id, fetch: Fetch, leader: &LeaderView<'_>) {
         let snapshot = Mark { end: leader.replica.log.start(), round: 0 };
         if fetch.end.offset < snapshot.end {
             self.note(id, fetch, snapshot, leader.rules);
@@ -53,7 +58,7 @@ impl Targets {
     }
 
     /// Voids the old targets, so that it does not count to reach one late. Returns the change of the ISR that is due.
-    pub fn on_lag_timeout(&mut self, leader: &LeaderView<'_>) -> Option<Proposal> {
+    pub(crate) fn on_lag_timeout(&mut self, leader: &LeaderView<'_>) -> Option<Proposal> {
         let renewed = std::mem::take(&mut self.renewed);
         self.keeping_pace = self.keeping_pace & renewed;
         for (id, progress) in self.progress.iter_mut() {
@@ -65,7 +70,7 @@ impl Targets {
     }
 
     /// How far the HW and the reads may advance, if these followers may be in the ISR.
-    pub fn limit(&self, members: Set<Id>, leader: &LeaderView<'_>) -> Mark {
+    pub(crate) fn limit(&self, members: Set<Id>, leader: &LeaderView<'_>) -> Mark {
         let mut limit = leader.mark;
         for confirmed in members.iter().map(|id| self.get(id).confirmed) {
             limit.end = limit.end.min(confirmed.end);

@@ -140,7 +140,7 @@ impl Names {
     }
 
     /// Decodes the bytes of an operation.
-    pub fn operation(&mut self, [kind, one, two, three]: [u8; RECORD]) -> Operation {
+    pub(crate) fn operation(&mut self, [kind, one, two, three]: [u8; RECORD]) -> Operation {
         let number = |byte| fold(byte, 0, NUMBER_MAX, 4);
         let ack = ACK_LEVELS[usize::from(fold(one, 0, 3, 2))];
         let node = self.node(one);

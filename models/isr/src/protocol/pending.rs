@@ -7,6 +7,7 @@ use highwater_invariants::{
 
 /// Why a write was accepted or not.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[non_exhaustive]
 pub enum WriteReason {
     /// Refused at admission; nothing was appended.
     BelowMinInsync,
@@ -38,7 +39,7 @@ impl WriteReason {
 
 /// An appended write without an answer.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct PendingWrite {
+pub(crate) struct PendingWrite {
     pub ticket: WriteTicket,
     pub entry: Entry,
     /// Number of checks left before the write times out.
@@ -47,7 +48,7 @@ pub struct PendingWrite {
 
 /// Waiting writes, and the answers to completed ones.
 #[derive(Debug, Default)]
-pub struct PendingWrites {
+pub(crate) struct PendingWrites {
     /// In order of submission.
     pub waiting: Vec<PendingWrite>,
     /// Kept until taken, or until an engine's operation ends.
@@ -62,7 +63,7 @@ pub struct PendingWrites {
 clone_in_place!(PendingWrites: copied { waiting, answers } cloned { submitted, has_repeated });
 
 impl PendingWrites {
-    pub fn next_write(&mut self, value: ValueId) -> WriteId {
+    pub(crate) fn next_write(&mut self, value: ValueId) -> WriteId {
         let write = WriteId(self.submitted);
         self.has_repeated |= value.index() != self.submitted as usize;
         self.submitted += 1;
@@ -70,7 +71,7 @@ impl PendingWrites {
     }
 
     /// Returns the answer to a write, once; `None` while the write is pending.
-    pub fn take_answer(&mut self, ticket: WriteTicket) -> Option<WriteResult> {
+    pub(crate) fn take_answer(&mut self, ticket: WriteTicket) -> Option<WriteResult> {
         let index = self.answers.iter().position(|&(other, _)| other == ticket)?;
         Some(self.answers.remove(index).1)
     }

@@ -26,7 +26,7 @@ state! {
 
 impl Controller {
     /// Returns whether `node` was not yet a member.
-    pub fn join_isr(&mut self, node: NodeId) -> bool {
+    pub(crate) fn join_isr(&mut self, node: NodeId) -> bool {
         if self.isr.contains(node) {
             return false;
         }
@@ -34,7 +34,7 @@ impl Controller {
     }
 
     /// Returns whether `node` was a member.
-    pub fn leave_isr(&mut self, node: NodeId) -> bool {
+    pub(crate) fn leave_isr(&mut self, node: NodeId) -> bool {
         // Rust 1.95 miscompiles `revision += u64::from(left)` here (rust-lang/rust#158206).
         if !self.isr.contains(node) {
             return false;
@@ -43,7 +43,7 @@ impl Controller {
     }
 
     /// Counts a change, and returns the controller to be changed.
-    pub fn changed(&mut self) -> &mut Self {
+    pub(crate) fn changed(&mut self) -> &mut Self {
         self.revision += 1;
         self
     }
@@ -52,6 +52,7 @@ impl Controller {
 /// How a replica last received entries.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default, Serialize)]
 #[serde(rename_all = "snake_case")]
+#[non_exhaustive]
 pub enum CatchUpMode {
     /// It has received none.
     #[default]
@@ -66,7 +67,7 @@ pub enum CatchUpMode {
 
 /// A replica's log, data, committed data and durable image.
 #[derive(Debug, Default)]
-pub struct Replica {
+pub(crate) struct Replica {
     pub log: Log,
     pub data: Table,
     pub committed_data: Table,
@@ -84,7 +85,7 @@ clone_in_place!(Replica:
 
 impl Replica {
     /// Appends an entry.
-    pub fn append(&mut self, entry: Entry) {
+    pub(crate) fn append(&mut self, entry: Entry) {
         self.revision += 1;
         self.log.push(entry);
         self.data.apply(entry);
@@ -92,7 +93,7 @@ impl Replica {
 
     /// Applies committed entries through `end`.
     #[inline(never)]
-    pub fn apply_through(&mut self, end: Offset) {
+    pub(crate) fn apply_through(&mut self, end: Offset) {
         self.revision += 1;
         let fresh = self.applied_high_watermark.entries()..end.entries();
         self.committed_data.apply_all(&self.log[fresh]);
@@ -100,7 +101,7 @@ impl Replica {
     }
 
     /// Truncates the log to `end` and rebuilds the data. Committed data and the durable image stay as they are.
-    pub fn truncate(&mut self, end: Offset) {
+    pub(crate) fn truncate(&mut self, end: Offset) {
         assert!(self.applied_high_watermark <= end, "a truncation keeps all applied entries");
         if self.log.len() > end.entries() {
             self.revision += 1;
@@ -111,7 +112,7 @@ impl Replica {
     }
 
     /// Installs a snapshot, and rebuilds committed data through `high_watermark`.
-    pub fn install(&mut self, log: &Log, data: &Table, high_watermark: Offset) {
+    pub(crate) fn install(&mut self, log: &Log, data: &Table, high_watermark: Offset) {
         self.rewrites += 1;
         self.log.clone_from(log);
         self.data.clone_from(data);
@@ -119,14 +120,14 @@ impl Replica {
     }
 
     /// Copies log and data to the durable image.
-    pub fn fsync(&mut self) {
+    pub(crate) fn fsync(&mut self) {
         self.revision += 1;
         self.durable_log.clone_from(&self.log);
         self.durable_data.clone_from(&self.data);
     }
 
     /// Restores log and data from the durable image. The caller must rebuild committed data.
-    pub fn restore_durable_image(&mut self) {
+    pub(crate) fn restore_durable_image(&mut self) {
         self.revision += 1;
         self.rewrites += 1;
         self.log.clone_from(&self.durable_log);
@@ -134,7 +135,7 @@ impl Replica {
     }
 
     /// Truncates the durable copy to the prefix that it shares with the log.
-    pub fn cut_durable_image(&mut self) {
+    pub(crate) fn cut_durable_image(&mut self) {
         let common = in_common(&self.durable_log, &self.log);
         if common < self.durable_log.len() {
             self.revision += 1;
@@ -144,7 +145,7 @@ impl Replica {
     }
 
     /// Rebuilds committed data through `high_watermark` or the log end, whichever is lower.
-    pub fn rebuild_committed(&mut self, high_watermark: Offset) {
+    pub(crate) fn rebuild_committed(&mut self, high_watermark: Offset) {
         self.revision += 1;
         let end = high_watermark.min(Offset(self.log.len() as u32));
         self.committed_data = Table::replay(&self.log[..end.entries()]);

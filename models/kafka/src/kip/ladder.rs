@@ -60,7 +60,7 @@ pub struct Rung {
 }
 
 /// Explores one specification at one size on the current rayon pool.
-pub fn explore(
+pub(super) fn explore(
     preset: Preset,
     size: Size,
     invariant: InvariantId,

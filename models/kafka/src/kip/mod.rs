@@ -24,7 +24,7 @@ mod steps;
 mod trace;
 mod truncation;
 
-pub use async_isr::{AsyncIsrModel, AsyncIsrSettings, AsyncIsrState, AsyncIsrStep, HwOver};
+pub use async_isr::{AsyncIsrModel, AsyncIsrSettings, HwOver};
 pub use ladder::{Rung, SIZES, Size, Tried, ladder};
 pub use model::KipModel;
 pub use registration::{async_isr, registration};

@@ -176,7 +176,7 @@ impl Rules {
     ///
     /// # Errors
     /// If the rule is unknown, or the specification does not have it.
-    pub fn without_own(self, name: &str) -> Result<Self, String> {
+    pub(crate) fn without_own(self, name: &str) -> Result<Self, String> {
         let preset = self.preset;
         let own: Vec<_> = preset.rules().of_preset().collect();
         let has = match own.as_slice() {
@@ -219,7 +219,7 @@ impl Rules {
     }
 
     /// The names of the rules that the specification has.
-    pub fn of_preset(self) -> impl Iterator<Item = &'static str> {
+    pub(crate) fn of_preset(self) -> impl Iterator<Item = &'static str> {
         let is_rule = move |name: &&str| {
             let without = self.switched_off(name);
             without.is_some_and(|less| Self { off: self.off, ..less } != self)

@@ -20,7 +20,7 @@ pub struct Leader(pub Option<BrokerId>);
 /// Whether a shutdown was clean.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(transparent)]
-pub struct IsClean(pub bool);
+pub(crate) struct IsClean(pub bool);
 
 /// A set of brokers. In files, a list of ids.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Serialize, Deserialize)]

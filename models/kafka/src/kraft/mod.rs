@@ -47,7 +47,7 @@ mod steps;
 mod story;
 mod tlc;
 
-pub use ids::{BROKERS_MAX, BrokerId, Brokers, IsClean, Leader};
+pub use ids::{BROKERS_MAX, Brokers, Leader};
 pub use preset::Preset;
 pub use registration::registration;
 pub use rules::{Protection, Rules};

@@ -163,7 +163,7 @@ impl Protection {
     }
 
     /// Whether only clients would notice its absence.
-    pub const fn is_for_clients(self) -> bool {
+    pub(crate) const fn is_for_clients(self) -> bool {
         matches!(
             self,
             Self::ReadsBelowHw
@@ -209,7 +209,7 @@ impl Rules {
 
     /// Whether clients are enabled.
     #[inline]
-    pub const fn has_clients(self) -> bool {
+    pub(crate) const fn has_clients(self) -> bool {
         self.has_clients
     }
 

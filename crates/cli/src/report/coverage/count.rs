@@ -11,12 +11,6 @@ use highwater_types::{PropertyId, Selection};
 use serde_json::{Map, Value, json};
 use std::collections::BTreeMap;
 
-/// Counts operations, reached branches, and how often each default or selected property was tested. All counts can be
-/// summed over shards.
-pub fn coverage_json<M: Checked>(model: &M, tally: &Tally, selection: Selection) -> Value {
-    Coverage::of(model, tally, selection).to_json()
-}
-
 /// What a model leaves out of every search. Finding that out can take a step of the model.
 pub(crate) struct Limitations {
     reasons: Option<Value>,
@@ -24,18 +18,18 @@ pub(crate) struct Limitations {
 }
 
 impl Limitations {
-    pub fn of<M: Checked>(model: &M) -> Self {
+    pub(crate) fn of<M: Checked>(model: &M) -> Self {
         Self { reasons: not_applicable_json(model, true), scope: scope_of(model, true) }
     }
 }
 
 impl Coverage {
-    pub fn of<M: Checked>(model: &M, tally: &Tally, selection: Selection) -> Self {
+    pub(crate) fn of<M: Checked>(model: &M, tally: &Tally, selection: Selection) -> Self {
         Self::within(model, tally, selection, &Limitations::of(model))
     }
 
     /// The same with known limitations.
-    pub fn within<M: Checked>(
+    pub(crate) fn within<M: Checked>(
         model: &M,
         tally: &Tally,
         selection: Selection,

@@ -7,10 +7,9 @@ mod named;
 mod text;
 
 pub(crate) use count::Limitations;
-pub use count::coverage_json;
 pub(super) use count::not_applicable_json;
 pub(super) use named::Named;
-pub use text::coverage_text;
+pub(crate) use text::coverage_text;
 
 use crate::report::summary::scope_from_reasons;
 use highwater_engine::test_scope::TestScope;
@@ -124,25 +123,25 @@ impl InvariantCounts {
 
 impl Coverage {
     /// A missing count is 0.
-    pub fn read(json: &Value) -> Self {
+    pub(crate) fn read(json: &Value) -> Self {
         Self::deserialize(json).unwrap_or_default()
     }
 
-    pub fn to_json(&self) -> Value {
+    pub(crate) fn to_json(&self) -> Value {
         json!(self)
     }
 
     /// The faults that the searches have tried, and what they have left out.
-    pub fn scope(&self) -> TestScope {
+    pub(crate) fn scope(&self) -> TestScope {
         self.test_scope.clone().unwrap_or_else(|| scope_from_reasons(&self.not_applicable))
     }
 
-    pub fn with_scope(self, scope: TestScope) -> Self {
+    pub(crate) fn with_scope(self, scope: TestScope) -> Self {
         Self { test_scope: Some(scope), ..self }
     }
 
     /// Whether so many sequences without this invariant or claim are too many to omit from a summary.
-    pub fn is_often_skipped(&self, check: &str, skipped: u64) -> bool {
+    pub(crate) fn is_often_skipped(&self, check: &str, skipped: u64) -> bool {
         match self.invariants.get(check) {
             // Users expect an invariant in every run, so a third is many.
             Some(invariant) => skipped > invariant.tested / 2,
@@ -151,26 +150,26 @@ impl Coverage {
     }
 
     /// The number of sequences that have reached each situation of nodes.
-    pub fn situations(&self) -> Named<u64> {
+    pub(crate) fn situations(&self) -> Named<u64> {
         counters_in(&self.counters[SITUATIONS]).into_iter().collect()
     }
 
-    pub fn has_situations(&self) -> bool {
+    pub(crate) fn has_situations(&self) -> bool {
         self.counters[SITUATIONS].is_object()
     }
 
     /// The number of sequences that have tested each claim of progress.
-    pub fn claims(&self) -> Named<u64> {
+    pub(crate) fn claims(&self) -> Named<u64> {
         Named::read(&self.counters[CLAIMS])
     }
 
     /// The number of sequences in which each check was waived.
-    pub fn not_judged(&self) -> Named<u64> {
+    pub(crate) fn not_judged(&self) -> Named<u64> {
         Named::read(&self.counters[NOT_JUDGED])
     }
 
     /// Adds the remedy for each check that was waived. `remedy_of` takes the JSON path of its counter.
-    pub fn with_remedies(mut self, remedy_of: impl Fn(&str) -> Option<String>) -> Self {
+    pub(crate) fn with_remedies(mut self, remedy_of: impl Fn(&str) -> Option<String>) -> Self {
         let waived = self.not_judged();
         let names = waived.names_where(|&count| count > 0).into_iter();
         self.remedies =
@@ -178,7 +177,7 @@ impl Coverage {
         self
     }
 
-    pub fn lost_writes(&self, level: &str) -> LostWrites {
+    pub(crate) fn lost_writes(&self, level: &str) -> LostWrites {
         LostWrites::deserialize(&self.counters["gone"][level]).unwrap_or_default()
     }
 
@@ -187,29 +186,29 @@ impl Coverage {
     }
 
     /// Whether some operation was applied, and not refused.
-    pub fn has_applied(&self) -> bool {
+    pub(crate) fn has_applied(&self) -> bool {
         self.operations.iter().any(|(_, counts)| counts.applied > 0)
     }
 
     /// The invariants whose premise has occurred, and on which no checker gave up.
-    pub fn tested(&self) -> Vec<&str> {
+    pub(crate) fn tested(&self) -> Vec<&str> {
         self.invariants.names_where(|it| it.tested > 0 && !it.is_undecided())
     }
 
     /// The invariants that the checker gave up on in some sequence.
-    pub fn undecided(&self) -> Vec<&str> {
+    pub(crate) fn undecided(&self) -> Vec<&str> {
         self.invariants.names_where(InvariantCounts::is_undecided)
     }
 
     /// The invariants whose premise never occurred, or whose checker reached its limit.
-    pub fn not_covered(&self) -> Vec<String> {
+    pub(crate) fn not_covered(&self) -> Vec<String> {
         let names = self.invariants.names_where(|it| it.tested == 0 || it.is_undecided());
         names.into_iter().map(str::to_owned).collect()
     }
 
     /// The requested invariants whose premise never occurred, although no checker gave up on them. `asked_for` lists
     /// their names; an empty list means all.
-    pub fn untested_of(&self, asked_for: &Value) -> Vec<String> {
+    pub(crate) fn untested_of(&self, asked_for: &Value) -> Vec<String> {
         let names = self.invariants.names_where(|it| it.tested == 0 && !it.is_undecided());
         let mut open: Vec<_> = names.into_iter().map(str::to_owned).collect();
         if let Some(names) = asked_for.as_array().filter(|names| !names.is_empty()) {
@@ -220,7 +219,7 @@ impl Coverage {
 
     /// The faults that a model claims to survive, and that have never happened; and its wanted claims that no run has
     /// tried.
-    pub fn unmet_claims(&self, is_wanted: impl Fn(Claim) -> bool) -> Vec<String> {
+    pub(crate) fn unmet_claims(&self, is_wanted: impl Fn(Claim) -> bool) -> Vec<String> {
         let faults = Named::<u64>::read(&self.counters[CLAIMED_FAULTS]);
         let faults = faults.names_where(|&count| count == 0);
         let mut unmet: Vec<_> = faults.iter().map(|name| format!("the fault {name}")).collect();

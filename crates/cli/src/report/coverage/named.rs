@@ -9,35 +9,35 @@ use serde_json::Value;
 pub(crate) struct Named<T>(Vec<(String, T)>);
 
 impl<T> Named<T> {
-    pub fn iter(&self) -> impl Iterator<Item = (&str, &T)> {
+    pub(crate) fn iter(&self) -> impl Iterator<Item = (&str, &T)> {
         self.0.iter().map(|(name, row)| (name.as_str(), row))
     }
 
-    pub fn get(&self, name: &str) -> Option<&T> {
+    pub(crate) fn get(&self, name: &str) -> Option<&T> {
         self.iter().find(|&(other, _)| other == name).map(|(_, row)| row)
     }
 
-    pub const fn len(&self) -> usize {
+    pub(crate) const fn len(&self) -> usize {
         self.0.len()
     }
 
-    pub const fn is_empty(&self) -> bool {
+    pub(crate) const fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 
-    pub fn names_where(&self, condition: impl Fn(&T) -> bool) -> Vec<&str> {
+    pub(crate) fn names_where(&self, condition: impl Fn(&T) -> bool) -> Vec<&str> {
         self.iter().filter(|(_, row)| condition(row)).map(|(name, _)| name).collect()
     }
 
     /// The width of a column with the names, at least `least`.
-    pub fn width(&self, least: usize) -> usize {
+    pub(crate) fn width(&self, least: usize) -> usize {
         self.iter().map(|(name, _)| name.len()).fold(least, usize::max)
     }
 }
 
 impl<T: DeserializeOwned + Default> Named<T> {
     /// A malformed row gets its defaults, so that it cannot hide the others.
-    pub fn read(object: &Value) -> Self {
+    pub(crate) fn read(object: &Value) -> Self {
         let fields = object.as_object().into_iter().flatten();
         fields.map(|(name, row)| (name, T::deserialize(row).unwrap_or_default())).collect()
     }

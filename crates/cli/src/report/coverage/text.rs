@@ -8,7 +8,7 @@ use highwater_base::text::counted;
 use serde_json::Value;
 
 /// Coverage as text, including properties that were not tested; a missing count is 0.
-pub fn coverage_text(coverage: &Value) -> String {
+pub(crate) fn coverage_text(coverage: &Value) -> String {
     let coverage = Coverage::read(coverage);
     let mut gaps = not_applicable_text(&coverage.not_applicable);
     if let Some(halted @ 1..) = coverage.halted_sequences {
@@ -28,7 +28,7 @@ fn not_applicable_text(reasons: &Named<String>) -> String {
 
 impl Coverage {
     /// All counts. `gaps` follows those of the invariants.
-    pub fn tables(&self, gaps: &str) -> String {
+    pub(crate) fn tables(&self, gaps: &str) -> String {
         let mut text = self.operations_text() + &self.invariants_text() + gaps;
         text += &self.branches_text();
         if self.has_situations() {
@@ -38,7 +38,7 @@ impl Coverage {
     }
 
     /// One or two lines, including requested properties that were not tested.
-    pub fn in_short(&self, asked_for: &Value) -> String {
+    pub(crate) fn in_short(&self, asked_for: &Value) -> String {
         let tested = self.tested().len();
         let mut text = format!("\n{} tested", counted(tested as u64, "invariant"));
         if !self.branches.is_empty() {

@@ -27,13 +27,13 @@ fn a_table_behaves_like_a_set() {
             };
             let low = u64::from(dice.below(3)) << 62 | u64::from(dice.below(2));
             let fingerprint = Fingerprint::from_words(high, low, bits);
-            assert_eq!(table.contains_all(&[fingerprint]), set.contains(&fingerprint));
+            assert_eq!(table.lacking(&[fingerprint]).is_empty(), set.contains(&fingerprint));
             assert_eq!(table.insert(fingerprint), set.insert(fingerprint));
-            assert!(table.contains_all(&[fingerprint]));
+            assert!(table.lacking(&[fingerprint]).is_empty());
         }
         assert!(set.len() > 8_000, "{}", set.len());
         assert_eq!(table.len(), set.len());
-        assert!(table.contains_all(&set.iter().copied().collect::<Vec<_>>()));
+        assert!(table.lacking(&set.iter().copied().collect::<Vec<_>>()).is_empty());
         assert!(all(&table).into_iter().eq(set), "sorted");
     }
 }
@@ -54,8 +54,11 @@ fn inserting_many_returns_each_new_fingerprint_once() {
                 items.iter().filter(is_there).copied().collect()
             })
             .collect();
-        let new = table.insert_all(|part| lists[part].chunks(700), |item| item.1);
-        let mut new: Vec<_> = new.into_iter().flatten().collect();
+        let fingerprints = lists.iter().map(|list| list.iter().map(|item| item.1).collect());
+        let are_new = table.insert_in_order(&fingerprints.collect::<Vec<_>>()).concat();
+        let answered = lists.concat().into_iter().zip(are_new);
+        let mut new: Vec<_> =
+            answered.filter_map(|(item, is_new)| is_new.then_some(item)).collect();
         new.sort_unstable();
         let expected = items.into_iter().filter(|item| known.insert(item.1));
         assert!(new.into_iter().eq(expected), "round {round}");

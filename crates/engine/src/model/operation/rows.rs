@@ -5,7 +5,7 @@
 //! implements [`Supplies`](crate::model::rows::Supplies) to create fields, [`Visits`](crate::model::rows::Visits) to
 //! read them, or [`Changes`](crate::model::rows::Changes) to change them.
 
-pub use crate::model::operation::every::{Among, Every, NoValue, Numbered, Numbers};
+pub use crate::model::operation::every::{Among, Every, Numbered, Numbers};
 pub use crate::model::operation::json::{FromJson, ToJson};
 pub use crate::model::operation::words::ToWords;
 #[doc(hidden)]

@@ -1,3 +1,5 @@
+#![allow(unreachable_pub, reason = "`operations!` declares public methods")]
+
 use super::*;
 use crate::operations;
 use std::cell::Cell;

@@ -27,7 +27,7 @@ pub(super) struct Pairs {
 
 impl Pairs {
     #[inline]
-    pub fn note(&mut self, before: u16, last: u16, sequence: u64) {
+    pub(super) fn note(&mut self, before: u16, last: u16, sequence: u64) {
         if self.shown.is_empty() {
             self.sightings.resize((SECONDS + 1) * SECONDS, 0);
             self.first = sequence;
@@ -51,12 +51,12 @@ impl Pairs {
     }
 
     /// Whether the next sequence would exceed the range of numbers.
-    pub const fn is_full(&self, sequence: u64) -> bool {
+    pub(super) const fn is_full(&self, sequence: u64) -> bool {
         !self.shown.is_empty() && sequence - self.first + 1 >= SEQUENCES
     }
 
     /// Moves all pairs to `seen`.
-    pub fn flush(&mut self, seen: &mut Seen) {
+    pub(super) fn flush(&mut self, seen: &mut Seen) {
         seen.expect(self.shown.len());
         for pair in self.shown.drain(..) {
             let sighting = std::mem::take(&mut self.sightings[usize::from(pair)]);

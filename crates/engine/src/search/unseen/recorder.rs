@@ -50,7 +50,7 @@ pub fn three_steps(steps: [Option<(Kind, Answered)>; 3]) -> u64 {
 impl Recorder {
     /// Starts a sequence with these checked properties.
     #[inline]
-    pub fn begin(&mut self, sequence: u64, checked: Selection) {
+    pub(crate) fn begin(&mut self, sequence: u64, checked: Selection) {
         self.sequence = sequence;
         self.reached = 0;
         self.untested = checked.bits();
@@ -61,7 +61,7 @@ impl Recorder {
     /// Receives the branches reached so far, and the test counts of properties. New premises are recorded together with
     /// the next new branch.
     #[inline]
-    pub fn reach(&mut self, branches: u64, tested: &[u64; PROPERTIES_MAX]) {
+    pub(crate) fn reach(&mut self, branches: u64, tested: &[u64; PROPERTIES_MAX]) {
         let new = branches & !self.reached;
         if new != 0 {
             self.reached = branches;
@@ -94,7 +94,7 @@ impl Recorder {
 
     /// Records an operation; `answer` identifies its answer.
     #[inline]
-    pub fn step(&mut self, kind: Kind, answer: u64) {
+    pub(crate) fn step(&mut self, kind: Kind, answer: u64) {
         let [first, second] = self.before;
         let third = step_number(kind, answer);
         self.steps.push(in_a_row([first, second, third]));
@@ -103,7 +103,7 @@ impl Recorder {
 
     /// Records the abstract state after an operation.
     #[inline]
-    pub fn state(&mut self, state: u64) {
+    pub(crate) fn state(&mut self, state: u64) {
         if self.steps.last() != Some(&state) {
             self.steps.push(state);
         }
@@ -111,7 +111,7 @@ impl Recorder {
 
     /// Ends a run.
     #[inline]
-    pub fn end(&mut self, seen: &mut Seen) {
+    pub(crate) fn end(&mut self, seen: &mut Seen) {
         if self.is_dependent {
             return seen.note_dependent(&self.steps);
         }
@@ -124,7 +124,7 @@ impl Recorder {
     }
 
     /// Stores the remaining pairs after the last run.
-    pub fn end_all(mut self, seen: &mut Seen) {
+    pub(crate) fn end_all(mut self, seen: &mut Seen) {
         self.pairs.flush(seen);
     }
 }

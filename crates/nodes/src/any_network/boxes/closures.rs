@@ -37,7 +37,7 @@ pub(super) struct Look {
 
 impl Look {
     #[inline]
-    pub fn of(table: &Table<'_>, transition: Transition) -> Self {
+    pub(super) fn of(table: &Table<'_>, transition: Transition) -> Self {
         let Transition { label, is_invisible, is_decision, kind, .. } = transition;
         let is_bounded = !is_invisible && !table.budget.is_free(transition.class());
         Self { label, is_invisible, is_decision, bounded_kind: is_bounded.then_some(kind) }
@@ -80,7 +80,7 @@ pub(super) fn network(
 impl Closures {
     /// All that invisible steps lead to.
     #[inline]
-    pub fn close(
+    pub(super) fn close(
         &mut self,
         (table, sets): (&mut Table<'_>, &mut NodeSets),
         first: NodeSetId,
@@ -115,7 +115,7 @@ impl Closures {
     }
 
     /// The effect of each cause on a set that is closed for them.
-    pub fn effects<'c>(
+    pub(super) fn effects<'c>(
         &'c mut self,
         (table, sets): (&mut Table<'_>, &mut NodeSets),
         set: NodeSetId,
@@ -134,7 +134,7 @@ impl Closures {
 
     /// Replaces `steps` by the transitions of a state, each after the index of its cause.
     #[inline]
-    pub fn steps(
+    pub(super) fn steps(
         &mut self,
         table: &mut Table<'_>,
         state: NodeStateId,

@@ -25,7 +25,7 @@ pub(super) struct Exit {
 }
 
 impl Exit {
-    pub fn messages(&self) -> impl Iterator<Item = InputId> {
+    pub(super) fn messages(&self) -> impl Iterator<Item = InputId> {
         self.causes.iter().filter_map(|cause| match cause {
             Cause::Message(input) => Some(*input),
             _ => None,
@@ -61,7 +61,7 @@ pub(super) struct Exits {
 
 impl Exits {
     /// The exits of a closed set, as a range of [`Exits::listed`].
-    pub fn of(
+    pub(super) fn of(
         &mut self,
         (table, sets, closures): (&mut Table<'_>, &mut NodeSets, &mut Closures),
         set: NodeSetId,
@@ -107,7 +107,7 @@ impl Exits {
     }
 
     /// The targets of an exit. They are not closed yet.
-    pub fn targets(
+    pub(super) fn targets(
         &mut self,
         (table, sets, closures): (&mut Table<'_>, &mut NodeSets, &mut Closures),
         exit: ExitId,

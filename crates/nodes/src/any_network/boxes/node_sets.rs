@@ -41,7 +41,7 @@ pub(super) struct NodeSets {
 }
 
 impl NodeSets {
-    pub fn new(tracked: Tracked) -> Self {
+    pub(super) fn new(tracked: Tracked) -> Self {
         Self {
             tracker: Tracker::new(tracked),
             all: Interned::default(),
@@ -53,12 +53,12 @@ impl NodeSets {
         }
     }
 
-    pub fn members(&self, set: NodeSetId) -> &Rc<[Member]> {
+    pub(super) fn members(&self, set: NodeSetId) -> &Rc<[Member]> {
         &self.all[set.index()]
     }
 
     /// The set of some members, at least one. Those with the same state become one, with the messages of all.
-    pub fn intern(&mut self, table: &mut Table<'_>, mut members: Vec<Member>) -> NodeSetId {
+    pub(crate) fn intern(&mut self, table: &mut Table<'_>, mut members: Vec<Member>) -> NodeSetId {
         members.sort_unstable_by_key(|it| it.state);
         members.dedup_by(|next, kept| {
             let is_same = next.state == kept.state;
@@ -79,7 +79,12 @@ impl NodeSets {
 
     /// The messages of two outboxes.
     #[inline]
-    pub fn union(&mut self, table: &mut Table<'_>, one: OutboxId, other: OutboxId) -> OutboxId {
+    pub(super) fn union(
+        &mut self,
+        table: &mut Table<'_>,
+        one: OutboxId,
+        other: OutboxId,
+    ) -> OutboxId {
         if one == other || other == OutboxId::EMPTY {
             return one;
         }
@@ -101,7 +106,7 @@ impl NodeSets {
 
     /// A member after a transition, and the untracked messages that this sends. With `syncs`, its disk is synced.
     #[inline]
-    pub fn after(
+    pub(super) fn after(
         &mut self,
         table: &mut Table<'_>,
         member: Member,
@@ -115,7 +120,12 @@ impl NodeSets {
 
     /// Whether a set has each state of another, with at least its messages.
     #[inline]
-    pub fn includes(&mut self, table: &mut Table<'_>, all: NodeSetId, some: NodeSetId) -> bool {
+    pub(crate) fn includes(
+        &mut self,
+        table: &mut Table<'_>,
+        all: NodeSetId,
+        some: NodeSetId,
+    ) -> bool {
         if all == some || self.summaries[all].len < self.summaries[some].len {
             return all == some;
         }
@@ -133,7 +143,7 @@ impl NodeSets {
     }
 
     /// The members that may have sent a tracked message. At least one must have.
-    pub fn senders(
+    pub(super) fn senders(
         &mut self,
         table: &mut Table<'_>,
         set: NodeSetId,
@@ -151,7 +161,7 @@ impl NodeSets {
     }
 
     /// The same set with synced disks.
-    pub fn synced(&mut self, table: &mut Table<'_>, set: NodeSetId) -> NodeSetId {
+    pub(super) fn synced(&mut self, table: &mut Table<'_>, set: NodeSetId) -> NodeSetId {
         if let Some(&known) = self.synced.get(&set) {
             return known;
         }
@@ -163,7 +173,7 @@ impl NodeSets {
     }
 
     /// The same set after its node has lost entries, which outdates its messages to the controller.
-    pub fn outdated(&mut self, table: &mut Table<'_>, set: NodeSetId) -> NodeSetId {
+    pub(super) fn outdated(&mut self, table: &mut Table<'_>, set: NodeSetId) -> NodeSetId {
         let controller = table.simulator.nodes;
         let mut members = self.members(set).to_vec();
         for member in &mut members {

@@ -293,7 +293,7 @@ impl Boxes {
     }
 
     /// Whether a box has a real state. `unlimited` is its monitor without limits.
-    pub fn covers(&self, space: &mut Space<'_>, real: &State, unlimited: MonitorId) -> bool {
+    pub(crate) fn covers(&self, space: &mut Space<'_>, real: &State, unlimited: MonitorId) -> bool {
         let syncs = space.syncs(&real.used);
         let table = &mut space.table;
         let other = (syncs && unlimited != real.monitor).then_some(unlimited);

@@ -20,13 +20,13 @@ pub(in crate::any_network) struct Tracked {
 
 impl Tracked {
     #[cfg(test)]
-    pub const ALL: Self = Self { kinds: BTreeSet::new(), has_all: true };
+    pub(crate) const ALL: Self = Self { kinds: BTreeSet::new(), has_all: true };
 
     fn has(&self, kind: u32) -> bool {
         self.has_all || self.kinds.contains(&kind)
     }
 
-    pub fn add(&mut self, other: &Self) {
+    pub(crate) fn add(&mut self, other: &Self) {
         self.kinds.extend(&other.kinds);
         self.has_all |= other.has_all;
     }
@@ -68,12 +68,17 @@ pub(super) struct Tracker {
 }
 
 impl Tracker {
-    pub const fn new(tracked: Tracked) -> Self {
+    pub(super) const fn new(tracked: Tracked) -> Self {
         Self { tracked, parts: Vec::new() }
     }
 
     /// The index of the sender, if an input delivers a tracked message.
-    pub fn sender(&self, table: &Table<'_>, host_index: usize, input: InputId) -> Option<usize> {
+    pub(super) fn sender(
+        &self,
+        table: &Table<'_>,
+        host_index: usize,
+        input: InputId,
+    ) -> Option<usize> {
         match &table.inputs[host_index][input].step {
             Step::Deliver { from, message, .. } if self.tracked.has(message.kind()) => {
                 Some(table.simulator.host_index(*from))
@@ -83,7 +88,7 @@ impl Tracker {
     }
 
     #[inline]
-    pub fn split(&mut self, table: &mut Table<'_>, outbox: OutboxId) -> Parts {
+    pub(super) fn split(&mut self, table: &mut Table<'_>, outbox: OutboxId) -> Parts {
         match self.parts.get(outbox.index()) {
             Some(&Some(known)) => known,
             _ => self.add_parts(table, outbox),
@@ -101,7 +106,7 @@ impl Tracker {
     }
 
     /// The messages of an outbox whose [sender](Tracker::sender) is wanted.
-    pub fn select(
+    pub(super) fn select(
         &self,
         table: &mut Table<'_>,
         outbox: OutboxId,

@@ -34,11 +34,11 @@ pub(super) struct Visited {
 }
 
 impl Visited {
-    pub fn new(hosts: usize) -> Self {
+    pub(super) fn new(hosts: usize) -> Self {
         Self { all: Covers::new(hosts), firsts: Vec::new() }
     }
 
-    pub fn get(&self, number: BoxId) -> StateBox {
+    pub(super) fn get(&self, number: BoxId) -> StateBox {
         StateBox {
             monitor: self.all.entries[number].monitor,
             used: *self.all.used(number),
@@ -47,13 +47,13 @@ impl Visited {
     }
 
     /// The uncovered boxes with a monitor.
-    pub fn with(&self, monitor: MonitorId) -> impl Iterator<Item = StateBox> {
+    pub(super) fn with(&self, monitor: MonitorId) -> impl Iterator<Item = StateBox> {
         let first = self.firsts.get(monitor.index()).copied().unwrap_or(BoxId::NONE);
         self.all.list(first).map(|it| self.get(it))
     }
 
     /// Adds a box and returns its number, unless it is covered. Marks those that it covers.
-    pub fn insert(
+    pub(super) fn insert(
         &mut self,
         (table, sets): (&mut Table<'_>, &mut NodeSets),
         &StateBox { monitor, ref used, ref sides }: &StateBox,

@@ -16,7 +16,7 @@ use std::hash::Hash;
 use std::sync::{Arc, Mutex};
 
 #[derive(Clone, Debug, Default)]
-pub struct Config {
+pub(crate) struct Config {
     seed: u64,
     /// The digests of all that the properties have seen.
     pub seen: Arc<Mutex<BTreeSet<u128>>>,
@@ -39,7 +39,7 @@ impl Declared for Config {
 }
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
-pub struct Automaton {
+pub(crate) struct Automaton {
     /// No view shows it.
     phase: u8,
     epoch: u8,
@@ -190,7 +190,7 @@ const fn has_controller(seed: u64) -> bool {
 }
 
 /// A protocol, and bounds of its requests and faults.
-pub fn protocol(seed: u64) -> (Nodes<Automaton>, String) {
+pub(super) fn protocol(seed: u64) -> (Nodes<Automaton>, String) {
     let mut dice = Dice::new(seed, 0);
     let mut model = Nodes::<Automaton>::new(2, Config { seed, ..Config::default() })
         .with_log_invariants()

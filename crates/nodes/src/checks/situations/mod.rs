@@ -59,7 +59,7 @@ impl Situations {
         Self { elections: (logs.and_then(|it| it.epoch), 0), ..Self::default() }
     }
 
-    pub fn count(&self, simulator: Simulator<'_>, counts: &mut [u64]) {
+    pub(crate) fn count(&self, simulator: Simulator<'_>, counts: &mut [u64]) {
         let own = (0..simulator.declared.situations.len()).map(|bit| self.own >> bit);
         let mut reached = self.reached;
         if !self.is_over {
@@ -79,7 +79,7 @@ impl Situations {
     }
 
     /// A bit for each situation since the last call.
-    pub fn take(&mut self) -> u128 {
+    pub(crate) fn take(&mut self) -> u128 {
         u128::from(take(&mut self.own)) << 64 | u128::from(take(&mut self.reached))
     }
 
@@ -89,7 +89,7 @@ impl Situations {
     }
 
     /// Notes what recovery has not judged.
-    pub fn end(&mut self, recovered: &Recovered, is_exempt: bool) {
+    pub(crate) fn end(&mut self, recovered: &Recovered, is_exempt: bool) {
         self.reach(Situation::BeyondLimits, is_exempt);
         self.reach(Situation::UnjudgedService, is_exempt);
         self.reach(Situation::UnjudgedCatchUp, !recovered.given_up.is_empty());
@@ -98,7 +98,7 @@ impl Situations {
     }
 
     /// Counts a stress once: as a test of its claims, or under its reason.
-    pub fn note_verdict(&mut self, recovered: &Recovered) {
+    pub(crate) fn note_verdict(&mut self, recovered: &Recovered) {
         match (recovered.verdict, recovered.stress) {
             (None | Some(Verdict::Violated(_)), _) | (_, Stress::None) => {}
             (Some(Verdict::NotJudged(reason)), _) => self.reach(reason.into(), true),

@@ -18,7 +18,7 @@ pub(super) struct Handover {
 }
 
 impl Handover {
-    pub fn of_new_cluster(simulator: Simulator<'_>, world: &World) -> Self {
+    pub(crate) fn of_new_cluster(simulator: Simulator<'_>, world: &World) -> Self {
         let mut handover = Self::default();
         let Some(Assignment { leader: Some(leader), isr, .. }) = world.assignment(simulator) else {
             return handover;
@@ -40,7 +40,7 @@ impl Handover {
 
     /// Up to two steps after which the controller has `to` as leader; `None` if there are none, or it does not show its
     /// leader. It prefers steps that leave `from` in the ISR.
-    pub fn steps(
+    pub(super) fn steps(
         &self,
         simulator: Simulator<'_>,
         world: &World,

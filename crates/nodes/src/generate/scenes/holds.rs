@@ -13,11 +13,11 @@ pub(super) struct Stream {
 }
 
 impl Stream {
-    pub fn of(wire: &Wire, message: InFlight) -> Self {
+    pub(super) fn of(wire: &Wire, message: InFlight) -> Self {
         Self { link: (message.from, message.to), kind: Some(wire.content(message).kind()) }
     }
 
-    pub fn has(self, wire: &Wire, message: InFlight) -> bool {
+    pub(super) fn has(self, wire: &Wire, message: InFlight) -> bool {
         self.link == (message.from, message.to)
             && self.kind.is_none_or(|kind| kind == wire.content(message).kind())
     }
@@ -42,20 +42,20 @@ pub(super) struct Holds {
 
 impl Holds {
     #[inline]
-    pub fn has(&self, wire: &Wire, message: InFlight) -> bool {
+    pub(super) fn has(&self, wire: &Wire, message: InFlight) -> bool {
         self.held.iter().any(|it| it.has(wire, message))
     }
 
-    pub const fn is_empty(&self) -> bool {
+    pub(super) const fn is_empty(&self) -> bool {
         self.held.is_empty()
     }
 
-    pub fn any_kind(&self, rng: &mut Dice) -> Option<u32> {
+    pub(crate) fn any_kind(&self, rng: &mut Dice) -> Option<u32> {
         self.kinds.get(rng.below(self.kinds.len() as u32 + 2) as usize).copied()
     }
 
     /// Notes a message that is about to arrive. Returns whether it is the one to hold, which uses up the condition.
-    pub fn decide_hold(&mut self, wire: &Wire, message: InFlight, rng: &mut Dice) -> bool {
+    pub(crate) fn decide_hold(&mut self, wire: &Wire, message: InFlight, rng: &mut Dice) -> bool {
         let kind = wire.content(message).kind();
         let is_new = !self.kinds.contains(&kind);
         if is_new {
@@ -72,7 +72,7 @@ impl Holds {
     }
 
     /// Holds a message: alone, with later ones of its kind, or with its whole link.
-    pub fn add(
+    pub(super) fn add(
         &mut self,
         wire: &Wire,
         message: InFlight,
@@ -87,13 +87,13 @@ impl Holds {
         }
     }
 
-    pub fn add_link(&mut self, link: (Id, Id)) {
+    pub(crate) fn add_link(&mut self, link: (Id, Id)) {
         self.held.push(Stream { link, kind: None });
     }
 
     /// Lets new messages flow again. The held ones become `late`.
     #[inline]
-    pub fn end(&mut self, wire: &Wire, late: &mut Vec<MessageId>) {
+    pub(super) fn end(&mut self, wire: &Wire, late: &mut Vec<MessageId>) {
         self.hold_condition = None;
         if !self.is_empty() {
             late.extend(wire.messages().filter(|&it| self.has(wire, it)).map(|it| it.id));

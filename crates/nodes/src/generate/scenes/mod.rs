@@ -125,7 +125,7 @@ pub(super) struct Scenes<'m> {
 }
 
 impl<'m> Scenes<'m> {
-    pub fn new(simulator: Simulator<'m>, options: &'m SequenceOptions, rng: Dice) -> Self {
+    pub(super) fn new(simulator: Simulator<'m>, options: &'m SequenceOptions, rng: Dice) -> Self {
         let mut scenes = Self::idle(simulator, options);
         scenes.redraw_style(rng);
         // Scenes need many steps, so the length comes from the upper half of the range.
@@ -138,7 +138,11 @@ impl<'m> Scenes<'m> {
     }
 
     /// A run in which all scenes have stragglers.
-    pub fn straggling(simulator: Simulator<'m>, options: &'m SequenceOptions, rng: Dice) -> Self {
+    pub(crate) fn straggling(
+        simulator: Simulator<'m>,
+        options: &'m SequenceOptions,
+        rng: Dice,
+    ) -> Self {
         let mut scenes = Self::new(simulator, options, rng);
         // Its faults are far apart, so a longer run finds more than several short ones.
         scenes.style.plot = Plot::Stragglers;
@@ -148,7 +152,11 @@ impl<'m> Scenes<'m> {
     }
 
     /// A run that ends once a node has led twice.
-    pub fn coming_back(simulator: Simulator<'m>, options: &'m SequenceOptions, rng: Dice) -> Self {
+    pub(crate) fn coming_back(
+        simulator: Simulator<'m>,
+        options: &'m SequenceOptions,
+        rng: Dice,
+    ) -> Self {
         let mut scenes = Self::new(simulator, options, rng);
         scenes.style.plot = Plot::Comebacks;
         scenes.length = *options.operations.end();
@@ -156,14 +164,18 @@ impl<'m> Scenes<'m> {
     }
 
     /// A run in which leaders are deposed by two elections within one lease.
-    pub fn succeeding(simulator: Simulator<'m>, options: &'m SequenceOptions, rng: Dice) -> Self {
+    pub(crate) fn succeeding(
+        simulator: Simulator<'m>,
+        options: &'m SequenceOptions,
+        rng: Dice,
+    ) -> Self {
         let mut scenes = Self::new(simulator, options, rng);
         scenes.style.plot = Plot::Successions;
         scenes
     }
 
     /// The rest of a run whose last step was at the node `last`. It usually ends the faults that scenes never end.
-    pub fn continuing(
+    pub(super) fn continuing(
         simulator: Simulator<'m>,
         options: &'m SequenceOptions,
         last: Option<Id>,
@@ -183,7 +195,7 @@ impl<'m> Scenes<'m> {
     }
 
     /// A run of maximum length. Call `interrupt` before planning a scene.
-    pub fn idle(simulator: Simulator<'m>, options: &'m SequenceOptions) -> Self {
+    pub(super) fn idle(simulator: Simulator<'m>, options: &'m SequenceOptions) -> Self {
         let zero = options.weights.iter().filter(|(_, weight)| *weight == 0);
         Self {
             simulator,
@@ -219,18 +231,18 @@ impl<'m> Scenes<'m> {
     }
 
     /// Ends the scene, and switches to another RNG. The next scene usually targets the node of the last step.
-    pub fn interrupt(&mut self, rng: Dice) {
+    pub(super) fn interrupt(&mut self, rng: Dice) {
         self.redraw_style(rng);
         self.moves.clear();
         self.is_interrupted = self.steps > 0 && self.rng.chance(3, 4);
     }
 
-    pub const fn plot(&self) -> Plot {
+    pub(super) const fn plot(&self) -> Plot {
         self.style.plot
     }
 
     /// Draws the next scene.
-    pub fn plan(&mut self, world: &World, summaries: &Summaries) {
+    pub(super) fn plan(&mut self, world: &World, summaries: &Summaries) {
         self.empty += 1;
         // This style has nothing left to do, but another may.
         if self.empty >= EMPTY_MAX - RESTYLES {
@@ -248,7 +260,7 @@ impl<'m> Scenes<'m> {
     }
 
     /// Whether the run is long enough, or nothing can happen any more.
-    pub const fn is_over(&self) -> bool {
+    pub(super) const fn is_over(&self) -> bool {
         self.steps >= self.length || self.empty > EMPTY_MAX
     }
 

@@ -10,7 +10,7 @@ use smallvec::SmallVec;
 
 impl Scenes<'_> {
     /// The next step of this scene; `None` at its end.
-    pub fn play(&mut self, world: &World) -> Option<Step> {
+    pub(crate) fn play(&mut self, world: &World) -> Option<Step> {
         self.watch_stragglers(world);
         self.strike(world);
         while self.steps < self.length {

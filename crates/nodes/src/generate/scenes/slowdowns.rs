@@ -26,7 +26,7 @@ pub(super) struct Slowdown {
 
 impl Scenes<'_> {
     /// Allows or forbids slowdowns in this run.
-    pub const fn with_slowdowns(mut self, has_slowdowns: bool) -> Self {
+    pub(crate) const fn with_slowdowns(mut self, has_slowdowns: bool) -> Self {
         self.slowdown.left = if has_slowdowns { SLOWDOWNS_MAX } else { 0 };
         self
     }

@@ -55,7 +55,7 @@ struct Taken {
 
 impl Stragglers {
     /// Notes a step that is about to be taken.
-    pub fn note(&mut self, step: &Step, wire: &Wire) {
+    pub(super) fn note(&mut self, step: &Step, wire: &Wire) {
         let sender = if let Step::Deliver { from, .. } = *step { Some(from) } else { None };
         let is_restart = matches!(step, Step::Restart { .. });
         let first_sent = wire.next_id();

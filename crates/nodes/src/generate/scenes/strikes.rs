@@ -19,7 +19,7 @@ pub(super) struct Strikes {
 
 impl Strikes {
     /// Notes a step that is about to be taken.
-    pub fn note(&mut self, step: &Step, world: &World) {
+    pub(super) fn note(&mut self, step: &Step, world: &World) {
         let is_delivery = matches!(step, Step::Deliver { .. });
         let runs_code = is_delivery
             || matches!(step, Step::Timeout { .. } | Step::Act { .. })
@@ -33,7 +33,7 @@ impl Strikes {
 
 impl Scenes<'_> {
     /// Gives a share of the runs strikes. The other runs keep their random numbers.
-    pub fn with_some_strikes(mut self, sequence: u64) -> Self {
+    pub(crate) fn with_some_strikes(mut self, sequence: u64) -> Self {
         let mut rng = Dice::new(self.style.salt.into(), 0);
         // Strikes interrupt the scenes that find shallow bugs, so the first runs have none.
         let first = if self.simulator.keeps_instances() { 64 } else { 1536 };

@@ -48,7 +48,11 @@ pub(super) struct Style {
 }
 
 impl Style {
-    pub fn draw(simulator: Simulator<'_>, options: &SequenceOptions, rng: &mut Dice) -> Self {
+    pub(super) fn draw(
+        simulator: Simulator<'_>,
+        options: &SequenceOptions,
+        rng: &mut Dice,
+    ) -> Self {
         let weights = draw_weights(simulator, options, rng);
         let keeps_copies = simulator.faults.has(Fault::Duplicate) && rng.chance(1, 4);
         let holds_one_in = rng.pick(&[1, 2, 4]);

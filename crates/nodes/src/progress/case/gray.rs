@@ -16,7 +16,7 @@ pub(super) struct Duties {
 }
 
 impl Duties {
-    pub fn of(driver: &Driver<'_>) -> Self {
+    pub(super) fn of(driver: &Driver<'_>) -> Self {
         let outage = driver.outage();
         let gray = outage.gray();
         let mut exempt = outage.nodes() | gray;
@@ -34,7 +34,7 @@ impl Duties {
     }
 
     /// The nodes that are tried, and have let a client wait for these ticks. Clients then move on.
-    pub fn silent(self, driver: &Driver<'_>, ticks: u64) -> Set<Id> {
+    pub(super) fn silent(self, driver: &Driver<'_>, ticks: u64) -> Set<Id> {
         if self.tried.is_empty() {
             return self.tried;
         }

@@ -83,7 +83,7 @@ pub(super) struct Fork<'t> {
 
 impl Fork<'_> {
     /// As [`Snapshot::play`].
-    pub fn play<T>(
+    pub(super) fn play<T>(
         self,
         play: impl FnOnce(&mut LivenessTest<'_, '_>) -> Result<T, End>,
     ) -> Option<T> {
@@ -102,7 +102,7 @@ impl Fork<'_> {
 }
 
 impl<'t, 'r> LivenessTest<'t, 'r> {
-    pub fn new(driver: &'t mut Driver<'r>, whole: Option<&'t Snapshot>) -> Self {
+    pub(super) fn new(driver: &'t mut Driver<'r>, whole: Option<&'t Snapshot>) -> Self {
         let simulator = driver.simulator;
         let now = driver.now();
         let replicas = Replicas::of(simulator, driver.world());
@@ -130,7 +130,7 @@ impl<'t, 'r> LivenessTest<'t, 'r> {
     }
 
     /// Ends all faults. That is a further moment, from which all nodes are healthy, and have time to settle.
-    pub fn heal(&mut self) -> Result<(), Halt> {
+    pub(super) fn heal(&mut self) -> Result<(), Halt> {
         self.driver.heal()?;
         let LivenessTest { healthy, history, .. } = LivenessTest::new(self.driver, None);
         let History { settling, roles, changed_at, given_up, next_restart, .. } = history;
@@ -140,16 +140,16 @@ impl<'t, 'r> LivenessTest<'t, 'r> {
     }
 
     /// Gives the healthy nodes their time to settle once more, after a change of the clients.
-    pub fn settle_anew(&mut self) {
+    pub(crate) fn settle_anew(&mut self) {
         let entries = self.healthy.replicas.longest().unwrap_or(self.history.settling.entries);
         self.history.settling = Settling::new(self.healthy.now, entries);
     }
 
-    pub fn note_inconclusive(&mut self, reason: Reason) {
+    pub(crate) fn note_inconclusive(&mut self, reason: Reason) {
         self.inconclusive = self.inconclusive.max(Some(reason));
     }
 
-    pub fn fork(&self) -> Fork<'t> {
+    pub(super) fn fork(&self) -> Fork<'t> {
         Fork {
             simulator: self.driver.simulator,
             snapshot: self.driver.snapshot(),
@@ -159,7 +159,7 @@ impl<'t, 'r> LivenessTest<'t, 'r> {
     }
 
     /// Plays the clients, waits for the earlier requests, and asks the judge.
-    pub fn judge(
+    pub(super) fn judge(
         &mut self,
         clients: impl FnOnce(&mut Self) -> Played,
     ) -> Result<Verdict<Failure>, Halt> {
@@ -179,21 +179,21 @@ impl<'t, 'r> LivenessTest<'t, 'r> {
     }
 
     /// The reason for which the healthy nodes may refuse all requests, if there is one.
-    pub fn find_exemption(&mut self) -> Option<Reason> {
+    pub(crate) fn find_exemption(&mut self) -> Option<Reason> {
         judge::exemption(Failure::Refused(RequestKind::WRITE), self.circumstances())
     }
 
-    pub fn effort(&self) -> &'static Effort {
+    pub(super) fn effort(&self) -> &'static Effort {
         Effort::of(&self.driver.simulator)
     }
 
     /// Whether clients that try again at once would cost too much.
-    pub fn has_long_timers(&self) -> bool {
+    pub(crate) fn has_long_timers(&self) -> bool {
         self.healthy.bounds.window > self.effort().hasty_window
     }
 
     /// The number of ticks in a *round*, which is the unit of the clients' pauses.
-    pub fn interval(&self) -> u64 {
+    pub(super) fn interval(&self) -> u64 {
         if self.has_long_timers() {
             (self.healthy.bounds.usual_answer() / ROUNDS_PER_ANSWER).max(1)
         } else {
@@ -201,11 +201,11 @@ impl<'t, 'r> LivenessTest<'t, 'r> {
         }
     }
 
-    pub fn is_settled(&self) -> bool {
+    pub(super) fn is_settled(&self) -> bool {
         self.history.settling.is_over(&self.healthy)
     }
 
-    pub fn await_settling(&mut self) -> Result<(), End> {
+    pub(crate) fn await_settling(&mut self) -> Result<(), End> {
         while !self.is_settled() {
             self.tick()?;
         }
@@ -213,12 +213,12 @@ impl<'t, 'r> LivenessTest<'t, 'r> {
     }
 
     /// Passes a tick, or up to a round of idle time.
-    pub fn tick(&mut self) -> Result<(), End> {
+    pub(super) fn tick(&mut self) -> Result<(), End> {
         self.advance(self.interval())
     }
 
     /// As [`Driver::advance`].
-    pub fn advance(&mut self, most: u64) -> Result<(), End> {
+    pub(super) fn advance(&mut self, most: u64) -> Result<(), End> {
         let before = self.healthy.now;
         if before >= self.history.next_restart {
             self.history.next_restart = before + RESTART_ROUNDS * self.interval();
@@ -298,7 +298,7 @@ impl<'t, 'r> LivenessTest<'t, 'r> {
 
     /// Waits without new requests until `require` holds: at most for the time of an answer, once the nodes have settled.
     /// That time begins anew whenever `rest` is less than ever before.
-    pub fn await_that(
+    pub(crate) fn await_that(
         &mut self,
         require: impl Fn(&mut Self) -> Result<(), Failure>,
         rest: impl Fn(&mut Self) -> usize,
@@ -318,7 +318,7 @@ impl<'t, 'r> LivenessTest<'t, 'r> {
         Ok(())
     }
 
-    pub fn await_earlier_requests(&mut self) -> Result<(), End> {
+    pub(crate) fn await_earlier_requests(&mut self) -> Result<(), End> {
         if !self.driver.simulator.answers_every_request {
             return Ok(());
         }

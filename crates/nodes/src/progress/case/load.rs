@@ -42,7 +42,7 @@ pub(super) const fn can_be_dense(test: &LivenessTest<'_, '_>) -> bool {
 }
 
 impl Attempt {
-    pub fn start(test: &mut LivenessTest<'_, '_>, workload: Workload) -> Self {
+    pub(super) fn start(test: &mut LivenessTest<'_, '_>, workload: Workload) -> Self {
         Self {
             streams: Streams::start(test.driver, workload, test.driver.leader()),
             window: Window::new(test.healthy.now, test.is_settled()),
@@ -52,18 +52,18 @@ impl Attempt {
         }
     }
 
-    pub const fn is_thin(&self, test: &LivenessTest<'_, '_>) -> bool {
+    pub(crate) const fn is_thin(&self, test: &LivenessTest<'_, '_>) -> bool {
         !can_be_dense(test) && test.healthy.now >= self.began + BRIEF_TICKS
     }
 
     /// As [`Window::judge`].
-    pub fn judge(&mut self, test: &LivenessTest<'_, '_>) -> Result<bool, Failure> {
+    pub(super) fn judge(&mut self, test: &LivenessTest<'_, '_>) -> Result<bool, Failure> {
         self.window.judge(&test.healthy, test.driver.requests(), self.streams.attempts())
     }
 }
 
 impl Load {
-    pub fn new(workload: Workload) -> Self {
+    pub(super) fn new(workload: Workload) -> Self {
         Self {
             workload,
             is_gentle: false,
@@ -78,39 +78,39 @@ impl Load {
     }
 
     /// The same clients after a long pause.
-    pub fn anew(&self) -> Self {
+    pub(super) fn anew(&self) -> Self {
         Self { is_gentle: self.is_gentle, ..Self::new(self.workload) }
     }
 
     /// Other clients have written meanwhile. Their entries must not look like one large batch.
-    pub fn resume(&mut self) {
+    pub(super) fn resume(&mut self) {
         self.saturation = Saturation::default();
     }
 
-    pub const fn begin(&mut self) {
+    pub(super) const fn begin(&mut self) {
         self.accepted_rounds = 0;
         self.refused_rounds = 0;
         self.paused_rounds = 0;
     }
 
     /// With a latency, the clients pause too late for a trailing replica: a round trip of their writes is waiting by then.
-    pub fn may_have_overloaded(&self, test: &LivenessTest<'_, '_>) -> bool {
+    pub(crate) fn may_have_overloaded(&self, test: &LivenessTest<'_, '_>) -> bool {
         let is_recent = |time| test.healthy.now <= time + test.healthy.bounds.answer;
         test.driver.latency().ticks > 1 && self.trailed_at.is_some_and(is_recent)
     }
 
     /// Whether it has sent as much as the longest dense load.
-    pub const fn is_costly(&self) -> bool {
+    pub(crate) const fn is_costly(&self) -> bool {
         self.accepted_rounds >= DENSE_TICKS_MAX
     }
 
     /// Whether the nodes have refused as many rounds as a load may send.
-    pub const fn is_futile(&self) -> bool {
+    pub(crate) const fn is_futile(&self) -> bool {
         self.refused_rounds >= ROUNDS_MAX
     }
 
     /// The limit that it has reached, if it has.
-    pub const fn limit(&self) -> Option<Reason> {
+    pub(super) const fn limit(&self) -> Option<Reason> {
         if self.accepted_rounds >= ROUNDS_MAX {
             Some(Reason::SuspectedStall)
         } else if self.paused_rounds >= ROUNDS_MAX {
@@ -121,7 +121,7 @@ impl Load {
     }
 
     /// Sends a round of requests if one is due, and lets time pass.
-    pub fn tick(
+    pub(super) fn tick(
         &mut self,
         test: &mut LivenessTest<'_, '_>,
         attempt: &mut Attempt,

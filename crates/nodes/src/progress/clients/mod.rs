@@ -31,13 +31,13 @@ pub(super) struct Client {
 }
 
 impl Client {
-    pub const fn new(kind: RequestKind, node: Id, now: u64) -> Self {
+    pub(super) const fn new(kind: RequestKind, node: Id, now: u64) -> Self {
         let attempts = Attempts { kind, since: now, refusals: 0, served: None };
         Self { attempts, node, resumes_at: now }
     }
 
     /// `pace` is the number of ticks in a round of requests.
-    pub fn back_off(&mut self, healthy: &HealthyNodes, interval: u64, dice: &mut Dice) {
+    pub(crate) fn back_off(&mut self, healthy: &HealthyNodes, interval: u64, dice: &mut Dice) {
         self.attempts.refusals += 1;
         self.turn_to_next(healthy.serving);
         // A fixed pause could fall in step with a timer.

@@ -36,7 +36,7 @@ struct Replica {
 
 impl Saturation {
     /// Whether a replica trails, and has advanced within the last timeout.
-    pub const fn is_saturated(&self) -> bool {
+    pub(crate) const fn is_saturated(&self) -> bool {
         self.is_saturated
     }
 
@@ -51,7 +51,7 @@ impl Saturation {
     }
 
     /// Call it in each tick, with the number of writes so far.
-    pub fn observe(&mut self, healthy: &HealthyNodes, writes: usize, delays: &Delays) {
+    pub(crate) fn observe(&mut self, healthy: &HealthyNodes, writes: usize, delays: &Delays) {
         let leader = healthy.replicas.leader();
         let leader_end = leader.map_or(0, |(_, log)| log.entries.len());
         let leader = leader.map(|&(node, _)| node);

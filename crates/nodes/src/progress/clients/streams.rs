@@ -30,7 +30,7 @@ struct Stream {
 
 impl Streams {
     /// They ask `first` first. Earlier clients give up on their requests.
-    pub fn start(driver: &mut Driver<'_>, workload: Workload, first: Id) -> Self {
+    pub(crate) fn start(driver: &mut Driver<'_>, workload: Workload, first: Id) -> Self {
         driver.requests_mut().abandon();
         let kinds = kinds(&driver.simulator, workload);
         let stream =
@@ -39,12 +39,12 @@ impl Streams {
         Self { workload, kinds, streams }
     }
 
-    pub fn attempts(&self) -> impl Iterator<Item = Attempts> + Clone {
+    pub(crate) fn attempts(&self) -> impl Iterator<Item = Attempts> + Clone {
         self.streams.iter().map(|it| it.client.attempts)
     }
 
     /// Sends one round of requests.
-    pub fn send(&self, driver: &mut Driver<'_>, healthy: &HealthyNodes) -> Result<(), Halt> {
+    pub(crate) fn send(&self, driver: &mut Driver<'_>, healthy: &HealthyNodes) -> Result<(), Halt> {
         for (number, stream) in self.streams.iter().enumerate() {
             let Client { attempts, node, resumes_at } = stream.client;
             for _ in 0..self.room(number, driver, healthy) {
@@ -89,14 +89,19 @@ impl Streams {
     }
 
     /// Does not count these ticks, in which the clients pause.
-    pub fn postpone(&mut self, ticks: u64, requests: &mut Requests, now: u64) {
+    pub(crate) fn postpone(&mut self, ticks: u64, requests: &mut Requests, now: u64) {
         requests.postpone(ticks, now);
         for stream in &mut self.streams {
             stream.client.attempts.since += ticks;
         }
     }
 
-    pub fn take_answers(&mut self, driver: &mut Driver<'_>, healthy: &HealthyNodes, interval: u64) {
+    pub(crate) fn take_answers(
+        &mut self,
+        driver: &mut Driver<'_>,
+        healthy: &HealthyNodes,
+        interval: u64,
+    ) {
         for sent in driver.requests_mut().take_answers() {
             let stream = self.streams.iter_mut().find(|it| it.client.attempts.kind == sent.kind);
             let Some(Stream { client, fastest }) = stream else { continue };

@@ -18,7 +18,7 @@ pub(in crate::progress) struct Thinning {
 
 impl Thinning {
     /// Lets `send` make a round of requests, and notes the timers that they restart.
-    pub fn watch(
+    pub(crate) fn watch(
         &mut self,
         driver: &mut Driver<'_>,
         send: impl FnOnce(&mut Driver<'_>) -> Result<(), Halt>,
@@ -40,7 +40,7 @@ impl Thinning {
 
     /// The ticks until the next round. The `bound` gets as many rounds as the longest dense load has, so that a batch of
     /// that size fills in time.
-    pub fn next_interval(&mut self, bound: u64, effort: &Effort) -> u64 {
+    pub(crate) fn next_interval(&mut self, bound: u64, effort: &Effort) -> u64 {
         let interval = (bound / DENSE_TICKS_MAX).max(1);
         match self.postponed.filter(|&ticks| ticks <= interval) {
             Some(ticks) if self.early_rounds < effort.postponing_rounds => {
@@ -55,7 +55,7 @@ impl Thinning {
     }
 
     /// Whether it has let a timer fire that a dense load would have postponed. Service then proves nothing.
-    pub const fn has_relieved(&self) -> bool {
+    pub(crate) const fn has_relieved(&self) -> bool {
         self.has_relieved
     }
 }

@@ -35,7 +35,7 @@ impl Waits {
 
 impl TimedClients {
     /// Earlier clients give up on their requests.
-    pub fn start(driver: &mut Driver<'_>, workload: Workload) -> Self {
+    pub(crate) fn start(driver: &mut Driver<'_>, workload: Workload) -> Self {
         driver.requests_mut().abandon();
         let leader = driver.leader();
         let strong = kinds(&driver.simulator, workload).into_iter().filter(|it| it.level.is_none());
@@ -47,19 +47,23 @@ impl TimedClients {
         Self(strong.map(timed).collect())
     }
 
-    pub fn waits(&self) -> impl Iterator<Item = Waits> {
+    pub(crate) fn waits(&self) -> impl Iterator<Item = Waits> {
         self.0.iter().map(|it| it.waits)
     }
 
     /// Forgets the waits so far.
-    pub fn measure_from(&mut self, now: u64) {
+    pub(crate) fn measure_from(&mut self, now: u64) {
         for timed in &mut self.0 {
             timed.waits = Waits::new(timed.waits.kind);
             timed.waits_since = timed.waits_since.and(Some(now));
         }
     }
 
-    pub fn send(&mut self, driver: &mut Driver<'_>, healthy: &HealthyNodes) -> Result<(), Halt> {
+    pub(crate) fn send(
+        &mut self,
+        driver: &mut Driver<'_>,
+        healthy: &HealthyNodes,
+    ) -> Result<(), Halt> {
         for (number, Timed { client, waits_since, .. }) in self.0.iter_mut().enumerate() {
             let last = driver.requests().awaited().filter(|it| it.client == Some(number)).last();
             // A lost request must not make a pause.
@@ -79,7 +83,12 @@ impl TimedClients {
     }
 
     /// With long timers, a client rests for less than `pace` ticks after a success. No slow node catches up in that time.
-    pub fn take_answers(&mut self, driver: &mut Driver<'_>, healthy: &HealthyNodes, interval: u64) {
+    pub(crate) fn take_answers(
+        &mut self,
+        driver: &mut Driver<'_>,
+        healthy: &HealthyNodes,
+        interval: u64,
+    ) {
         for sent in driver.requests_mut().take_answers() {
             let dice = driver.dice();
             let Some(timed) = sent.client.and_then(|it| self.0.get_mut(it)) else { continue };
@@ -101,7 +110,7 @@ impl TimedClients {
     }
 
     /// The ticks until some client sends again, unless all wait for answers.
-    pub fn rest(&self, now: u64) -> Option<u64> {
+    pub(crate) fn rest(&self, now: u64) -> Option<u64> {
         let resting =
             self.0.iter().filter(|it| it.waits_since.is_none() || it.client.resumes_at > now);
         resting.map(|it| it.client.resumes_at.saturating_sub(now).max(1)).min()

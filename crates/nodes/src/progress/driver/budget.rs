@@ -27,7 +27,7 @@ pub(super) struct Budget {
 }
 
 impl Budget {
-    pub fn new(setup: &Setup, world: &World) -> Self {
+    pub(super) fn new(setup: &Setup, world: &World) -> Self {
         // A large cluster has more links, and the run may have held messages back.
         let links = setup.hosts().pow(2);
         let in_flight = world.shared.wire.len();

@@ -41,7 +41,7 @@ struct Transit {
 
 impl Delays {
     /// The messages in flight count as just sent.
-    pub const fn new(latency: Latency) -> Self {
+    pub(crate) const fn new(latency: Latency) -> Self {
         Self { latency, slow_ticks: 0, links: BTreeMap::new(), transits: BTreeMap::new() }
     }
 
@@ -65,7 +65,7 @@ impl Delays {
     }
 
     /// Looks at the messages in flight, the oldest first. Call it before any time passes.
-    pub fn schedule(
+    pub(crate) fn schedule(
         &mut self,
         messages: impl Iterator<Item = InFlight>,
         now: u64,
@@ -90,7 +90,7 @@ impl Delays {
         schedule
     }
 
-    pub fn note_arrival(&mut self, message: InFlight, now: u64) {
+    pub(crate) fn note_arrival(&mut self, message: InFlight, now: u64) {
         if let Some(transit) = self.transits.remove(&message.id) {
             let link = self.links.entry((message.from, message.to)).or_default();
             if link.last_arrival < now {
@@ -101,7 +101,7 @@ impl Delays {
     }
 
     /// The longest delay among the last arrivals on a healthy link.
-    pub fn last_delay(&self, from: Id, to: Id) -> u64 {
+    pub(crate) fn last_delay(&self, from: Id, to: Id) -> u64 {
         let longest = self.latency.ticks.into();
         self.links.get(&(from, to)).map_or(longest, |link| link.last_delay.clamp(1, longest))
     }

@@ -58,7 +58,7 @@ pub(crate) enum Halt {
 
 impl Halt {
     /// The limit that has ended the run, if one has.
-    pub fn limit(self, setup: &Setup) -> Option<&'static str> {
+    pub(crate) fn limit(self, setup: &Setup) -> Option<&'static str> {
         Some(match self {
             Self::Limit(limit) => limit,
             Self::NoSteps => lasting(format!(

@@ -65,7 +65,7 @@ struct State {
 
 impl<'r> Driver<'r> {
     /// Starts the clock. Call [`Self::begin_phase`] before any time passes.
-    pub fn new(simulator: Simulator<'r>, executor: &'r mut dyn Executor) -> Self {
+    pub(super) fn new(simulator: Simulator<'r>, executor: &'r mut dyn Executor) -> Self {
         let world = executor.world_mut();
         world.shared.now = 0;
         let state = State {
@@ -85,53 +85,53 @@ impl<'r> Driver<'r> {
     }
 
     #[inline]
-    pub fn world(&self) -> &World {
+    pub(super) fn world(&self) -> &World {
         self.executor.world()
     }
 
-    pub const fn requests(&self) -> &Requests {
+    pub(super) const fn requests(&self) -> &Requests {
         &self.state.requests
     }
 
     /// For clients, which take their answers from the log.
-    pub const fn requests_mut(&mut self) -> &mut Requests {
+    pub(crate) const fn requests_mut(&mut self) -> &mut Requests {
         &mut self.state.requests
     }
 
-    pub const fn outage(&self) -> Outage {
+    pub(super) const fn outage(&self) -> Outage {
         self.state.outage
     }
 
-    pub const fn has_hung(&self) -> bool {
+    pub(crate) const fn has_hung(&self) -> bool {
         self.state.has_hung
     }
 
-    pub const fn delays(&self) -> &Delays {
+    pub(super) const fn delays(&self) -> &Delays {
         &self.state.delays
     }
 
-    pub const fn latency(&self) -> Latency {
+    pub(super) const fn latency(&self) -> Latency {
         self.state.delays.latency
     }
 
-    pub fn set_latency(&mut self, latency: Latency) {
+    pub(crate) fn set_latency(&mut self, latency: Latency) {
         self.state.delays = Delays::new(latency);
     }
 
-    pub const fn dice(&mut self) -> &mut Dice {
+    pub(super) const fn dice(&mut self) -> &mut Dice {
         &mut self.state.dice
     }
 
-    pub const fn busy_steps(&self) -> u32 {
+    pub(crate) const fn busy_steps(&self) -> u32 {
         self.state.busy_steps
     }
 
-    pub const fn quorum(&self) -> Option<Quorum> {
+    pub(super) const fn quorum(&self) -> Option<Quorum> {
         self.state.quorum
     }
 
     /// Remembers a quorum for times without a leader.
-    pub const fn note_quorum(&mut self, quorum: Quorum) {
+    pub(crate) const fn note_quorum(&mut self, quorum: Quorum) {
         self.state.quorum = Some(quorum);
     }
 
@@ -163,7 +163,7 @@ impl<'r> Driver<'r> {
     }
 
     /// Makes a new request, for which `client` waits.
-    pub fn send(
+    pub(super) fn send(
         &mut self,
         kind: RequestKind,
         node: Id,
@@ -180,7 +180,7 @@ impl<'r> Driver<'r> {
     }
 
     /// The node that the controller has elected, or that leads.
-    pub fn shown_leader(&self) -> Option<Id> {
+    pub(crate) fn shown_leader(&self) -> Option<Id> {
         let world = self.world();
         let elected = world.assignment(self.simulator).and_then(|it| it.leader);
         let elected = elected.map(|it| Id::new(it.index()));
@@ -188,17 +188,17 @@ impl<'r> Driver<'r> {
     }
 
     /// Without a shown one, the node that has served stands for it.
-    pub fn leader(&self) -> Id {
+    pub(super) fn leader(&self) -> Id {
         self.shown_leader().unwrap_or(self.state.requests.writer())
     }
 
     /// Starts nodes again that have stopped themselves, as a supervisor would.
-    pub fn supervise(&mut self) -> Result<(), Halt> {
+    pub(crate) fn supervise(&mut self) -> Result<(), Halt> {
         let stopped = self.world().shared.stopped();
         stopped.iter().try_for_each(|node| self.take(Step::Restart { node, choice: 0 }))
     }
 
-    pub fn inject(&mut self, node: Id, fault: NodeFault) -> Result<(), Halt> {
+    pub(super) fn inject(&mut self, node: Id, fault: NodeFault) -> Result<(), Halt> {
         let steps = match fault {
             NodeFault::Down => vec![Step::Crash { node }],
             NodeFault::Restarts => vec![Step::Crash { node }, Step::Restart { node, choice: 0 }],
@@ -217,24 +217,24 @@ impl<'r> Driver<'r> {
     }
 
     /// Lets a fault of the run outlast [`Self::end_other_faults`].
-    pub fn keep_fault(&mut self, node: Id, fault: NodeFault) {
+    pub(crate) fn keep_fault(&mut self, node: Id, fault: NodeFault) {
         self.state.outage.add(node, fault);
     }
 
     /// Heals all links, and brings up the nodes without a lasting fault.
-    pub fn end_other_faults(&mut self) -> Result<(), Halt> {
+    pub(crate) fn end_other_faults(&mut self) -> Result<(), Halt> {
         let steps = healing::steps(self.world(), self.state.outage.nodes());
         steps.iter().try_for_each(|step| self.apply(step, &mut Effects::default()))
     }
 
-    pub fn heal(&mut self) -> Result<(), Halt> {
+    pub(super) fn heal(&mut self) -> Result<(), Halt> {
         self.state.outage = Outage::default();
         self.executor.note_outage(self.state.outage);
         self.end_other_faults()
     }
 
     /// Ends the recovery if the executor knows its rest. `script` is all that decides it, besides cluster and driver.
-    pub fn end_if_known(&mut self, script: &impl Hash) -> Result<(), Halt> {
+    pub(crate) fn end_if_known(&mut self, script: &impl Hash) -> Result<(), Halt> {
         let state = &self.state;
         let position = |words: &mut Words| {
             // Two draws stand for the state of the dice.

@@ -14,56 +14,56 @@ pub(crate) struct Outage {
 }
 
 impl Outage {
-    pub fn add(&mut self, node: Id, fault: NodeFault) {
+    pub(crate) fn add(&mut self, node: Id, fault: NodeFault) {
         self.nodes.insert(node);
         self.faults[node.index()] = Some(fault);
     }
 
-    pub fn of(&self, node: Id) -> Option<NodeFault> {
+    pub(crate) fn of(&self, node: Id) -> Option<NodeFault> {
         *self.faults.get(node.index())?
     }
 
-    pub fn each(self) -> impl Iterator<Item = (Id, NodeFault)> {
+    pub(crate) fn each(self) -> impl Iterator<Item = (Id, NodeFault)> {
         self.nodes.into_iter().filter_map(move |node| Some((node, self.of(node)?)))
     }
 
     #[inline]
-    pub fn is_none(&self) -> bool {
+    pub(crate) fn is_none(&self) -> bool {
         self.nodes.is_empty()
     }
 
     #[inline]
-    pub const fn nodes(&self) -> Set<Id> {
+    pub(crate) const fn nodes(&self) -> Set<Id> {
         self.nodes
     }
 
     /// The nodes whose faults meet a condition.
     #[inline]
-    pub fn with(&self, condition: impl Fn(NodeFault) -> bool) -> Set<Id> {
+    pub(crate) fn with(&self, condition: impl Fn(NodeFault) -> bool) -> Set<Id> {
         self.nodes.iter().filter(|&node| self.of(node).is_some_and(&condition)).collect()
     }
 
     #[inline]
-    pub fn has_slow_node(&self) -> bool {
+    pub(crate) fn has_slow_node(&self) -> bool {
         !self.slow().is_empty()
     }
 
     #[inline]
-    pub fn slow(&self) -> Set<Id> {
+    pub(crate) fn slow(&self) -> Set<Id> {
         self.with(|it| it == NodeFault::Slow)
     }
 
-    pub fn one_way(&self) -> Set<Id> {
+    pub(crate) fn one_way(&self) -> Set<Id> {
         self.with(NodeFault::is_one_way)
     }
 
     #[inline]
-    pub fn hung(&self) -> Set<Id> {
+    pub(crate) fn hung(&self) -> Set<Id> {
         self.with(|it| it == NodeFault::HungDisk)
     }
 
     /// The replicas with a gray failure, and those at the other end of a broken link, unless they have a worse fault.
-    pub fn gray(&self) -> Set<Id> {
+    pub(crate) fn gray(&self) -> Set<Id> {
         let peers = self.each().filter_map(|(_, fault)| match fault {
             NodeFault::BrokenLink(peer, _) if peer != Id::CONTROLLER => Some(peer),
             _ => None,

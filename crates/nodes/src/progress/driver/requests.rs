@@ -67,8 +67,8 @@ pub(in crate::progress) struct Service {
 }
 
 impl RequestKind {
-    pub const WRITE: Self = Self { is_read: false, level: None };
-    pub const READ: Self = Self { is_read: true, level: None };
+    pub(crate) const WRITE: Self = Self { is_read: false, level: None };
+    pub(crate) const READ: Self = Self { is_read: true, level: None };
 
     /// The next request of this kind, unless the clients have no numbers left.
     pub(super) fn step(self, node: Id, clients: &Clients) -> Option<Step> {
@@ -87,7 +87,7 @@ impl RequestKind {
         }
     }
 
-    pub const fn level_in_words(self) -> &'static str {
+    pub(crate) const fn level_in_words(self) -> &'static str {
         match self.level {
             None => "",
             Some(Level::Leader) => "LEADER ",
@@ -103,7 +103,7 @@ impl fmt::Display for RequestKind {
 }
 
 impl Sent {
-    pub const fn new(request: Request, level: Option<Level>, node: Id, at: u64) -> Self {
+    pub(crate) const fn new(request: Request, level: Option<Level>, node: Id, at: u64) -> Self {
         Self {
             request,
             kind: RequestKind { is_read: matches!(request, Request::Read(_)), level },
@@ -117,13 +117,13 @@ impl Sent {
         }
     }
 
-    pub fn is_served(&self) -> bool {
+    pub(crate) fn is_served(&self) -> bool {
         self.outcome == RequestOutcome::Served
     }
 }
 
 impl Requests {
-    pub fn new(clients: &Clients) -> Self {
+    pub(crate) fn new(clients: &Clients) -> Self {
         let earlier =
             |(request, node)| Sent { is_earlier: true, ..Sent::new(request, None, node, 0) };
         Self {
@@ -138,7 +138,7 @@ impl Requests {
 
     /// Notes the answers of a step, and the requests that it has lost.
     #[inline]
-    pub fn follow(&mut self, step: &Step, effects: &Effects, now: u64) {
+    pub(crate) fn follow(&mut self, step: &Step, effects: &Effects, now: u64) {
         for (_, request, answer) in &effects.answers {
             self.answer(*request, answer, now);
         }
@@ -152,7 +152,7 @@ impl Requests {
         }
     }
 
-    pub fn add(&mut self, sent: Sent) {
+    pub(crate) fn add(&mut self, sent: Sent) {
         self.open.push(sent);
     }
 
@@ -186,31 +186,31 @@ impl Requests {
         clients.newest().is_none_or(|newest| self.open.iter().rev().any(|it| it.request == newest))
     }
 
-    pub fn all(&self) -> impl Iterator<Item = &Sent> + Clone {
+    pub(crate) fn all(&self) -> impl Iterator<Item = &Sent> + Clone {
         self.answered.iter().chain(&self.open)
     }
 
     /// The requests without an answer, the oldest first.
-    pub fn open(&self) -> &[Sent] {
+    pub(crate) fn open(&self) -> &[Sent] {
         &self.open
     }
 
     /// Those for which some client waits.
-    pub fn awaited(&self) -> impl Iterator<Item = &Sent> {
+    pub(crate) fn awaited(&self) -> impl Iterator<Item = &Sent> {
         self.open.iter().filter(|it| it.client.is_some())
     }
 
     /// The node that took the last successful write.
-    pub const fn writer(&self) -> Id {
+    pub(crate) const fn writer(&self) -> Id {
         self.writer
     }
 
     /// The time of the last success of a strong request.
-    pub const fn served_at(&self) -> Option<u64> {
+    pub(crate) const fn served_at(&self) -> Option<u64> {
         self.served_at
     }
 
-    pub const fn service(&self) -> Service {
+    pub(crate) const fn service(&self) -> Service {
         self.service
     }
 
@@ -225,34 +225,34 @@ impl Requests {
     }
 
     /// The answers since the last call, for which some client has waited.
-    pub fn take_answers(&mut self) -> Vec<Sent> {
+    pub(crate) fn take_answers(&mut self) -> Vec<Sent> {
         let first = std::mem::replace(&mut self.taken, self.answered.len());
         self.answered[first..].iter().filter(|it| it.client.is_some()).copied().collect()
     }
 
     /// Does not count these ticks as a part of any wait.
-    pub fn postpone(&mut self, ticks: u64, now: u64) {
+    pub(crate) fn postpone(&mut self, ticks: u64, now: u64) {
         for sent in &mut self.open {
             sent.waits_since = now.min(sent.waits_since + ticks);
         }
     }
 
     /// The clients stop waiting for the requests at all other nodes.
-    pub fn abandon_except_at(&mut self, nodes: Set<Id>) {
+    pub(crate) fn abandon_except_at(&mut self, nodes: Set<Id>) {
         for sent in self.open.iter_mut().filter(|it| !nodes.contains(&it.node)) {
             sent.client = None;
         }
     }
 
     /// All clients stop waiting.
-    pub fn abandon(&mut self) {
+    pub(crate) fn abandon(&mut self) {
         self.abandon_except_at(Set::new());
         self.taken = self.answered.len();
     }
 }
 
 impl Service {
-    pub const fn is_complete(self) -> bool {
+    pub(crate) const fn is_complete(self) -> bool {
         self.is_read && self.is_written
     }
 

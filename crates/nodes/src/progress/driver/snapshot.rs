@@ -36,18 +36,18 @@ impl Executor for Unchecked<'_> {
 }
 
 impl Snapshot {
-    pub const fn requests(&self) -> &Requests {
+    pub(crate) const fn requests(&self) -> &Requests {
         &self.state.requests
     }
 
     /// With a new budget of this number of steps.
-    pub const fn with_steps(mut self, steps: u32) -> Self {
+    pub(crate) const fn with_steps(mut self, steps: u32) -> Self {
         self.state.budget.steps = steps;
         self
     }
 
     /// Goes on from here, without checks. Returns `None` after an error.
-    pub fn play<T, E>(
+    pub(crate) fn play<T, E>(
         self,
         simulator: Simulator<'_>,
         play: impl FnOnce(&mut Driver<'_>) -> Result<T, E>,
@@ -58,12 +58,15 @@ impl Snapshot {
 }
 
 impl Driver<'_> {
-    pub fn snapshot(&self) -> Snapshot {
+    pub(crate) fn snapshot(&self) -> Snapshot {
         Snapshot { world: self.world().clone(), state: self.state.clone() }
     }
 
     /// [`Snapshot::play`], from the present moment.
-    pub fn dry_run<T, E>(&self, play: impl FnOnce(&mut Driver<'_>) -> Result<T, E>) -> Option<T> {
+    pub(crate) fn dry_run<T, E>(
+        &self,
+        play: impl FnOnce(&mut Driver<'_>) -> Result<T, E>,
+    ) -> Option<T> {
         self.snapshot().play(self.simulator, play)
     }
 }

@@ -30,7 +30,7 @@ pub(crate) struct Timeout {
 
 impl Timeout {
     /// That of these nodes: their longest timer, unless the model states it.
-    pub fn of(setup: &Setup, world: &World, nodes: Set<Id>, latency: u16) -> Self {
+    pub(crate) fn of(setup: &Setup, world: &World, nodes: Set<Id>, latency: u16) -> Self {
         let mut least = Self { ticks: setup.stated_timeout(), timer: None };
         if latency > 1 {
             least.ticks = least.ticks.max(HOPS_PER_TIMEOUT * u64::from(latency));
@@ -44,7 +44,7 @@ impl Timeout {
             .fold(least, Self::max)
     }
 
-    pub const fn max(self, other: Self) -> Self {
+    pub(crate) const fn max(self, other: Self) -> Self {
         if other.ticks > self.ticks { other } else { self }
     }
 }
@@ -56,7 +56,7 @@ fn can_arrive(world: &World, message: &InFlight) -> bool {
 
 impl Driver<'_> {
     /// The ticks since the recovery began.
-    pub const fn now(&self) -> u64 {
+    pub(crate) const fn now(&self) -> u64 {
         self.state.now
     }
 
@@ -67,7 +67,7 @@ impl Driver<'_> {
     }
 
     /// Begins a phase: each timer gets its whole length again, and earlier answers no longer count as service.
-    pub fn begin_phase(&mut self) {
+    pub(crate) fn begin_phase(&mut self) {
         let World { hosts, shared, .. } = self.executor.world_mut();
         self.state.requests.restart_service(&shared.clients, self.simulator.has_reads);
         for host in hosts {
@@ -76,7 +76,7 @@ impl Driver<'_> {
     }
 
     /// Fires a node's timer with this index now, even if it is due later.
-    pub fn fire(&mut self, node: Id, index: usize) -> Result<(), Halt> {
+    pub(crate) fn fire(&mut self, node: Id, index: usize) -> Result<(), Halt> {
         let setup = self.simulator.setup;
         let world = self.executor.world_mut();
         let timer = &mut world.hosts[setup.host_index(node)].timers.set[index];
@@ -87,14 +87,14 @@ impl Driver<'_> {
 
     /// A node that is cut off may back off for ever, so faulty nodes do not count. Those with a gray failure do, because
     /// the others may have to wait until such a node gives up.
-    pub fn longest_timeout(&self) -> Timeout {
+    pub(crate) fn longest_timeout(&self) -> Timeout {
         let nodes = self.simulator.all() - self.state.outage.with(|it| !it.is_gray());
         let latency = self.state.delays.latency.ticks;
         Timeout::of(&self.simulator, self.world(), nodes, latency)
     }
 
     /// Ends a case that would take millions of steps, because it must wait for T many times.
-    pub fn require_short_timeout(&self, latency: Latency) -> Result<(), Halt> {
+    pub(crate) fn require_short_timeout(&self, latency: Latency) -> Result<(), Halt> {
         let world = self.world();
         let ticks = Timeout::of(&self.simulator, world, self.simulator.all(), latency.ticks).ticks;
         let fires_too_often =
@@ -103,7 +103,7 @@ impl Driver<'_> {
         if is_too_long { Err(Halt::LongTimeout) } else { Ok(()) }
     }
 
-    pub fn end_drift(&mut self) -> Result<(), Halt> {
+    pub(crate) fn end_drift(&mut self) -> Result<(), Halt> {
         if self.world().shared.clocks.as_ref().is_some_and(|it| !it.slow.is_empty()) {
             self.take(Step::Drift { slow: Set::new() })?;
         }
@@ -112,7 +112,7 @@ impl Driver<'_> {
 
     /// A late timer is a fault. But equal timers would split the votes for ever, so with `has_jitter`, a timer may take
     /// a quarter longer.
-    pub fn tick(&mut self, has_jitter: bool) -> Result<(), Halt> {
+    pub(crate) fn tick(&mut self, has_jitter: bool) -> Result<(), Halt> {
         let schedule = self.schedule();
         if self.simulator.factories.simulation.is_some() {
             return self.take(Step::Tick);
@@ -140,7 +140,7 @@ impl Driver<'_> {
     }
 
     /// Passes one tick, or else up to `most` ticks in which nothing happens.
-    pub fn advance(&mut self, most: u64, has_jitter: bool) -> Result<(), Halt> {
+    pub(crate) fn advance(&mut self, most: u64, has_jitter: bool) -> Result<(), Halt> {
         let idle = if most > 1 { self.idle_ticks().min(most) } else { 0 };
         if idle <= 1 {
             return self.tick(has_jitter);
@@ -203,7 +203,7 @@ impl Driver<'_> {
     }
 
     /// The number of messages in flight that can arrive.
-    pub fn deliverable(&self) -> usize {
+    pub(crate) fn deliverable(&self) -> usize {
         let world = self.executor.world();
         let wire = &world.shared.wire;
         if world.shared.down.is_empty() && self.state.outage.is_none() {

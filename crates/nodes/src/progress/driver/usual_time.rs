@@ -10,7 +10,7 @@ use std::iter::once;
 
 impl Driver<'_> {
     /// Passes ticks up to the first one with a step, or up to `latest`.
-    pub fn tick_until_step(&mut self, latest: u64) -> Result<(), Halt> {
+    pub(crate) fn tick_until_step(&mut self, latest: u64) -> Result<(), Halt> {
         let steps = self.state.budget.steps;
         loop {
             self.tick_or_skip(latest)?;

@@ -30,7 +30,7 @@ pub(crate) struct Bounds {
 
 impl Bounds {
     /// A protocol may need a timeout to repair each of the `entries`.
-    pub fn new(stated: Option<[u32; 2]>, timeout: u64, entries: u64) -> Self {
+    pub(crate) fn new(stated: Option<[u32; 2]>, timeout: u64, entries: u64) -> Self {
         let (settle, settle_max, answer) = match stated {
             Some([settle, answer]) => (settle.into(), settle.into(), answer.into()),
             None => {
@@ -40,23 +40,23 @@ impl Bounds {
         Self { timeout, settle, settle_max, answer, window: Self::window(timeout) }
     }
 
-    pub const fn window(timeout: u64) -> u64 {
+    pub(crate) const fn window(timeout: u64) -> u64 {
         WINDOW * timeout
     }
 
     /// The longest timeout whose window has at most these ticks.
-    pub const fn timeout_within(ticks: u64) -> u64 {
+    pub(crate) const fn timeout_within(ticks: u64) -> u64 {
         ticks / WINDOW
     }
 
     /// The time for an answer, unless stated bounds allow more than the timeouts would.
-    pub fn usual_answer(self) -> u64 {
+    pub(crate) fn usual_answer(self) -> u64 {
         self.answer.min(ANSWER * self.timeout)
     }
 
     /// A slow follower may join the ISR in a pause, and again by a fetch that was under way. So each bound gains its
     /// round trip.
-    pub const fn beside_slow_follower(mut self) -> Self {
+    pub(crate) const fn beside_slow_follower(mut self) -> Self {
         let round_trip = 2 * slow_delay(self.timeout);
         self.settle += round_trip;
         self.settle_max += round_trip;

@@ -48,13 +48,16 @@ pub(crate) fn roles(simulator: Simulator<'_>, world: &World) -> impl PartialEq +
 pub(crate) struct Replicas(Vec<(Id, LogView)>);
 
 impl Replicas {
-    pub fn of(simulator: Simulator<'_>, world: &World) -> Self {
+    pub(crate) fn of(simulator: Simulator<'_>, world: &World) -> Self {
         let logs =
             Id::all(simulator.nodes).filter_map(|node| Some((node, world.log(simulator, node)?)));
         Self::among(simulator, logs.filter(|(node, _)| !given_up(world).contains(node)))
     }
 
-    pub fn among(simulator: Simulator<'_>, logs: impl Iterator<Item = (Id, LogView)>) -> Self {
+    pub(crate) fn among(
+        simulator: Simulator<'_>,
+        logs: impl Iterator<Item = (Id, LogView)>,
+    ) -> Self {
         let logs = logs.filter(|(_, log)| !log.is_absent);
         let mut logs: Vec<_> = logs.map(|(node, log)| (node, log.comparable(&simulator))).collect();
         let members = final_members(logs.iter().map(|(_, log)| log));
@@ -63,16 +66,16 @@ impl Replicas {
     }
 
     #[cfg(test)]
-    pub fn with_logs<const N: usize>(logs: [LogView; N]) -> Self {
+    pub(crate) fn with_logs<const N: usize>(logs: [LogView; N]) -> Self {
         Self(Id::all(N).zip(logs).collect())
     }
 
-    pub fn without(mut self, nodes: Set<Id>) -> Self {
+    pub(crate) fn without(mut self, nodes: Set<Id>) -> Self {
         self.0.retain(|(node, _)| !nodes.contains(node));
         self
     }
 
-    pub fn each(&self) -> &[(Id, LogView)] {
+    pub(crate) fn each(&self) -> &[(Id, LogView)] {
         &self.0
     }
 
@@ -81,17 +84,17 @@ impl Replicas {
     }
 
     /// What each knows of its role.
-    pub fn roles(&self) -> Vec<Role> {
+    pub(crate) fn roles(&self) -> Vec<Role> {
         self.0.iter().map(|(node, it)| (*node, it.epoch, it.leads, it.isr)).collect()
     }
 
     /// The leader of the latest epoch that has one.
-    pub fn leader(&self) -> Option<&(Id, LogView)> {
+    pub(crate) fn leader(&self) -> Option<&(Id, LogView)> {
         self.0.iter().filter(|(_, log)| log.leads).max_by_key(|(_, log)| log.epoch)
     }
 
     /// Those that are not in the leader's ISR, if there is one. Learners need not be.
-    pub fn outside_isr(&self) -> Set<Id> {
+    pub(crate) fn outside_isr(&self) -> Set<Id> {
         let isr = self.leader().map(|(_, log)| log.in_sync()).unwrap_or_default();
         let outside =
             self.0.iter().map(|it| it.0).filter(|it| !isr.is_empty() && !isr.contains(it));
@@ -99,12 +102,12 @@ impl Replicas {
         if outside.is_empty() { outside } else { outside - final_members(self.logs()).non_voters() }
     }
 
-    pub fn longest(&self) -> Option<usize> {
+    pub(crate) fn longest(&self) -> Option<usize> {
         self.logs().map(|it| it.entries.len()).max()
     }
 
     /// The number of entries that they must drop or get, together, to have a leader's log up to `entries`.
-    pub fn distance_from(&self, leader: &LogView, entries: usize) -> usize {
+    pub(crate) fn distance_from(&self, leader: &LogView, entries: usize) -> usize {
         let target = entries.min(leader.entries.len());
         let distance = |log: &LogView| {
             let end = log.entries.len();
@@ -115,7 +118,7 @@ impl Replicas {
     }
 
     /// The number of committed entries, without blank ones at the end.
-    pub fn committed_values(&self) -> usize {
+    pub(crate) fn committed_values(&self) -> usize {
         self.best().map_or(0, |(_, log)| {
             let committed = log.committed.entries();
             end_of_values(&log.entries[..committed]).max(log.compacted().min(committed))
@@ -123,12 +126,12 @@ impl Replicas {
     }
 
     /// How many of the first `target` entries they lack, together.
-    pub fn missing(&self, target: usize) -> usize {
+    pub(crate) fn missing(&self, target: usize) -> usize {
         self.logs().map(|it| target.saturating_sub(it.entries.len())).sum()
     }
 
     /// A node with a lower HW.
-    pub fn below_hw(&self, committed: usize) -> Option<Id> {
+    pub(crate) fn below_hw(&self, committed: usize) -> Option<Id> {
         self.0.iter().find(|(_, log)| log.committed.entries() < committed).map(|it| it.0)
     }
 
@@ -139,7 +142,7 @@ impl Replicas {
 
     /// Raises the catch-up target: first to all committed entries, and later only to the last committed value of a client.
     /// A leader that keeps writing blank entries would otherwise be ahead for ever.
-    pub fn raise(&self, target: &mut Option<usize>) -> usize {
+    pub(crate) fn raise(&self, target: &mut Option<usize>) -> usize {
         let committed =
             self.best().map_or(&[][..], |(_, log)| &log.entries[..log.committed.entries()]);
         let values = end_of_values(committed);
@@ -147,7 +150,7 @@ impl Replicas {
     }
 
     /// The nodes that lack some of the first `target` entries, and one that has them.
-    pub fn lagging(&self, target: usize) -> Option<(Set<Id>, Id)> {
+    pub(crate) fn lagging(&self, target: usize) -> Option<(Set<Id>, Id)> {
         let (best, log) = self.best()?;
         let lacks = |it: &LogView| {
             it.entries.len() < target || !it.has_prefix_of(log, target.min(log.entries.len()))
@@ -158,7 +161,7 @@ impl Replicas {
     }
 
     /// The nodes that do not know of the last committed value, and one that does.
-    pub fn without_hw(&self) -> Option<(Set<Id>, Id)> {
+    pub(crate) fn without_hw(&self) -> Option<(Set<Id>, Id)> {
         let (best, log) = self.best()?;
         let ends = self
             .logs()
@@ -171,7 +174,7 @@ impl Replicas {
     }
 
     /// Whether all have and apply the first `target` entries, and are in the ISR if there is one.
-    pub fn have_converged(&self, target: usize) -> bool {
+    pub(crate) fn have_converged(&self, target: usize) -> bool {
         let has_full_isr = match self.leader() {
             Some(_) => self.outside_isr().is_empty(),
             None => self.logs().all(|log| log.isr.is_empty()),
@@ -182,7 +185,7 @@ impl Replicas {
     }
 
     /// Whether a node has uncommitted entries where the best one has a snapshot, so that they cannot be compared.
-    pub fn may_diverge(&self, target: usize) -> bool {
+    pub(crate) fn may_diverge(&self, target: usize) -> bool {
         let hidden = self.best().map_or(0, |(_, log)| log.compacted().min(target));
         self.logs().any(|log| log.committed.entries().max(log.compacted()) < hidden)
     }

@@ -31,7 +31,7 @@ pub(crate) struct Delay {
 
 impl Failure {
     /// The request that has no answer.
-    pub const fn request(self) -> Option<Request> {
+    pub(crate) const fn request(self) -> Option<Request> {
         match self {
             Self::Unanswered(Sent { request, .. }) | Self::Forgotten(request, _) => Some(request),
             Self::Delayed(delay) => delay.request,
@@ -39,7 +39,7 @@ impl Failure {
         }
     }
 
-    pub const fn node(self) -> Option<Id> {
+    pub(crate) const fn node(self) -> Option<Id> {
         match self {
             Self::Unanswered(Sent { node, .. })
             | Self::Forgotten(_, node)
@@ -52,7 +52,7 @@ impl Failure {
     }
 
     /// The kind of its violation, and its sentence.
-    pub fn in_words(self) -> (&'static str, String) {
+    pub(crate) fn in_words(self) -> (&'static str, String) {
         match self {
             Self::Unanswered(Sent { request, kind, node, .. }) => (
                 "request-not-answered",

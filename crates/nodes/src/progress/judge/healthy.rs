@@ -31,25 +31,29 @@ pub(in crate::progress) struct Attempts {
 
 impl HealthyNodes {
     /// Requires that no client has waited for `bound` ticks.
-    pub fn require_answers(&self, requests: &Requests, bound: u64) -> Result<(), Failure> {
+    pub(crate) fn require_answers(&self, requests: &Requests, bound: u64) -> Result<(), Failure> {
         let overdue = requests.awaited().find(|it| self.now >= it.waits_since + bound);
         overdue.map_or(Ok(()), |&it| Err(Failure::Unanswered(it)))
     }
 
     /// Each refusal may take long, so the client also tries each node twice.
-    pub fn require_success(&self, attempts: Attempts) -> Result<(), Failure> {
+    pub(crate) fn require_success(&self, attempts: Attempts) -> Result<(), Failure> {
         let is_overdue = self.now >= attempts.since + self.bounds.answer
             && attempts.refusals >= 2 * self.serving.len();
         if is_overdue { Err(Failure::Refused(attempts.kind)) } else { Ok(()) }
     }
 
     /// A replica that should be in its leader's ISR, and is not.
-    pub fn outsider(&self) -> Option<Id> {
+    pub(crate) fn outsider(&self) -> Option<Id> {
         if self.must_catch_up { self.replicas.outside_isr().first() } else { None }
     }
 
     /// Requires that the replicas have the first `committed` entries, are in the ISR, and know the HW.
-    pub fn require_replicas(&self, committed: usize, has_writes: bool) -> Result<(), Failure> {
+    pub(crate) fn require_replicas(
+        &self,
+        committed: usize,
+        has_writes: bool,
+    ) -> Result<(), Failure> {
         if !self.must_catch_up {
             return Ok(());
         }

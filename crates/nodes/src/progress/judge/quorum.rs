@@ -16,7 +16,7 @@ pub(in crate::progress) struct Quorum {
 }
 
 impl Quorum {
-    pub fn of(leader: &LogView) -> Self {
+    pub(crate) fn of(leader: &LogView) -> Self {
         Self { isr: leader.in_sync(), size: leader.quorum }
     }
 }
@@ -30,7 +30,7 @@ pub(in crate::progress) struct Voters {
 
 impl Voters {
     /// The driver remembers the quorum, for times without a leader.
-    pub fn observe(driver: &mut Driver<'_>) -> Self {
+    pub(crate) fn observe(driver: &mut Driver<'_>) -> Self {
         let simulator = driver.simulator;
         let world = driver.world();
         let leader = world.leader(simulator).map(|(_, log)| log);
@@ -59,12 +59,12 @@ impl Voters {
         Self { sets: members.iter().flat_map(|it| it.or_all(replicas).sets()).collect(), needed }
     }
 
-    pub fn all(&self) -> Set<Id> {
+    pub(crate) fn all(&self) -> Set<Id> {
         self.sets.iter().copied().flatten().collect()
     }
 
     /// Damaged and recovering nodes do not count either.
-    pub fn are_enough_without(&self, driver: &Driver<'_>, out: Set<Id>) -> bool {
+    pub(crate) fn are_enough_without(&self, driver: &Driver<'_>, out: Set<Id>) -> bool {
         let simulator = driver.simulator;
         let world = driver.world();
         let out = out | impaired(simulator, world);

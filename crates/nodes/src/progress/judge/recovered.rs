@@ -35,17 +35,17 @@ pub(crate) struct Recovered {
 
 impl Recovered {
     /// The claim that has failed; recovery ends there.
-    pub const fn stall(&self) -> Option<Stall> {
+    pub(crate) const fn stall(&self) -> Option<Stall> {
         if let Some(Verdict::Violated(stall)) = self.verdict { Some(stall) } else { None }
     }
 
     /// Why the stress has shown less than the model claims.
-    pub const fn unjudged(&self) -> Option<Reason> {
+    pub(crate) const fn unjudged(&self) -> Option<Reason> {
         if let Some(Verdict::NotJudged(reason)) = self.verdict { Some(reason) } else { None }
     }
 
     /// Whether it has failed because no such request succeeds.
-    pub const fn lacks(&self, request: Request) -> bool {
+    pub(crate) const fn lacks(&self, request: Request) -> bool {
         let is_read = request.value().is_none();
         match self.stall() {
             Some(Stall::Unresponsive { failure: Failure::Refused(kind), .. }) => {

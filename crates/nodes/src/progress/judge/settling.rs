@@ -29,12 +29,12 @@ struct Repair {
 }
 
 impl Settling {
-    pub const fn new(now: u64, entries: usize) -> Self {
+    pub(crate) const fn new(now: u64, entries: usize) -> Self {
         Self { began: now, entries, orderly: 0, led: BTreeSet::new(), repair: None }
     }
 
     /// Counts the ticks that have just passed.
-    pub fn pass(&mut self, ticks: u64, healthy: &HealthyNodes) {
+    pub(crate) fn pass(&mut self, ticks: u64, healthy: &HealthyNodes) {
         let Some((_, leader)) = healthy.replicas.leader() else { return };
         if self.led.insert(leader.epoch) {
             self.repair = None;
@@ -51,26 +51,26 @@ impl Settling {
         }
     }
 
-    pub fn is_over(&self, healthy: &HealthyNodes) -> bool {
+    pub(crate) fn is_over(&self, healthy: &HealthyNodes) -> bool {
         let stuck = self.repair.and_then(|it| it.stalled.checked_sub(it.granted?)).unwrap_or(0);
         self.orderly + stuck >= healthy.bounds.settle
             || healthy.now - self.began >= healthy.bounds.settle_max
     }
 
     /// The ticks since a repair has last shown in the logs.
-    pub fn stalled(&self) -> u64 {
+    pub(crate) fn stalled(&self) -> u64 {
         self.repair.map_or(0, |it| it.stalled)
     }
 
     /// Whether it is over, unless a repair advances unseen, as when a leader probes backwards for a common entry.
-    pub fn needs_forecast(&self, healthy: &HealthyNodes) -> bool {
+    pub(crate) fn needs_forecast(&self, healthy: &HealthyNodes) -> bool {
         self.repair.is_some_and(|it| it.granted.is_none())
             && self.orderly + self.stalled() >= healthy.bounds.settle
             && !self.is_over(healthy)
     }
 
     /// Takes the ticks after which the repair would show without clients; `None` if it is stuck.
-    pub fn grant(&mut self, forecast: Option<u64>) {
+    pub(crate) fn grant(&mut self, forecast: Option<u64>) {
         if let Some(repair) = &mut self.repair {
             repair.granted = Some(forecast.map_or(0, |ticks| repair.stalled + 2 * ticks));
         }

@@ -46,7 +46,7 @@ pub(crate) enum Stall {
 
 impl Stall {
     /// The request that has no answer.
-    pub const fn request(self) -> Option<Request> {
+    pub(crate) const fn request(self) -> Option<Request> {
         match self {
             Self::OpenWrite(value, _) => Some(Request::Write(value)),
             Self::Unresponsive { failure, .. } => failure.request(),
@@ -55,7 +55,7 @@ impl Stall {
     }
 
     /// The replica that is left behind.
-    pub fn node(self) -> Option<Id> {
+    pub(crate) fn node(self) -> Option<Id> {
         match self {
             Self::WhileIdle(nodes, _)
             | Self::HwNotLearned(nodes, _)
@@ -68,7 +68,7 @@ impl Stall {
     }
 
     /// The replicas that should have stayed in the ISR.
-    pub fn dropped(self) -> Set<Id> {
+    pub(crate) fn dropped(self) -> Set<Id> {
         match self {
             Self::LeftIsr { left, .. } => left,
             Self::Unresponsive { failure: Failure::LeavesIsr(node), .. } => [node].into(),
@@ -77,7 +77,7 @@ impl Stall {
     }
 
     /// Whether a replica has the entries, and lacks only the HW.
-    pub const fn is_of_hw(self) -> bool {
+    pub(crate) const fn is_of_hw(self) -> bool {
         matches!(
             self,
             Self::HwNotLearned(..) | Self::Unresponsive { failure: Failure::HwNotLearned(_), .. }
@@ -85,19 +85,19 @@ impl Stall {
     }
 
     /// The ticks that a client may wait beside a slow follower, if one has waited longer.
-    pub const fn allowed_wait(self) -> Option<u64> {
+    pub(crate) const fn allowed_wait(self) -> Option<u64> {
         match self {
             Self::Unresponsive { failure: Failure::Delayed(delay), .. } => Some(delay.bound),
             _ => None,
         }
     }
 
-    pub fn faulty_nodes(self) -> Set<Id> {
+    pub(crate) fn faulty_nodes(self) -> Set<Id> {
         if let Self::Unresponsive { outage, .. } = self { outage.nodes() } else { Set::new() }
     }
 
     /// The kind and the sentence of its violation. `request` completes "no …".
-    pub fn evidence(self, ticks: u64, request: &str) -> (&'static str, String) {
+    pub(crate) fn evidence(self, ticks: u64, request: &str) -> (&'static str, String) {
         let ticks = if let Self::SilentLoad(length) = self { length } else { ticks };
         let idle = format!("after {ticks} ticks without faults and without new writes");
         let load =
@@ -208,7 +208,7 @@ pub(crate) enum Wait {
 }
 
 impl Wait {
-    pub fn in_outage(simulator: Simulator<'_>, world: &World, outage: Outage) -> Self {
+    pub(crate) fn in_outage(simulator: Simulator<'_>, world: &World, outage: Outage) -> Self {
         let leader = world.leader(simulator).map(|(leader, _)| leader);
         match (Self::of(simulator, world, outage.nodes()), leader) {
             (Self::ForLeader(None), Some(leader))
@@ -221,7 +221,7 @@ impl Wait {
     }
 
     /// `out` are the nodes with lasting faults.
-    pub fn of(simulator: Simulator<'_>, world: &World, out: Set<Id>) -> Self {
+    pub(crate) fn of(simulator: Simulator<'_>, world: &World, out: Set<Id>) -> Self {
         let Some((leader, log)) = world.leader(simulator).filter(|it| !out.contains(&it.0)) else {
             let named =
                 world.assignment(simulator).and_then(|it| Some(Id::new(it.leader?.index())));

@@ -19,7 +19,7 @@ pub(in crate::progress) struct Window {
 }
 
 impl Window {
-    pub const fn new(now: u64, is_final: bool) -> Self {
+    pub(crate) const fn new(now: u64, is_final: bool) -> Self {
         Self {
             began: now,
             is_final,
@@ -32,12 +32,12 @@ impl Window {
     }
 
     /// Does not count these ticks, in which the clients have paused.
-    pub const fn postpone(&mut self, ticks: u64) {
+    pub(crate) const fn postpone(&mut self, ticks: u64) {
         self.began += ticks;
     }
 
     /// Ends it now, if it has not ended. What has begun in it must still end well.
-    pub const fn cut_short(&mut self, now: u64) {
+    pub(crate) const fn cut_short(&mut self, now: u64) {
         if self.in_sync_since.is_some() && self.committed.is_none() {
             self.cut_at = Some(now);
         }
@@ -45,7 +45,7 @@ impl Window {
 
     /// Call it after each tick. Returns whether the service has been good for the whole window, and all that began in it
     /// has ended well.
-    pub fn judge(
+    pub(crate) fn judge(
         &mut self,
         healthy: &HealthyNodes,
         requests: &Requests,

@@ -67,15 +67,15 @@ impl Workload {
     ];
 
     /// Whether requests overlap.
-    pub const fn is_load(self) -> bool {
+    pub(crate) const fn is_load(self) -> bool {
         matches!(self, Self::SustainedWrites | Self::SustainedReads | Self::Sustained | Self::Busy)
     }
 
-    pub const fn only_reads(self) -> bool {
+    pub(crate) const fn only_reads(self) -> bool {
         matches!(self, Self::SequentialReads | Self::SustainedReads)
     }
 
-    pub const fn only_writes(self) -> bool {
+    pub(crate) const fn only_writes(self) -> bool {
         matches!(self, Self::SequentialWrites | Self::SustainedWrites)
     }
 }
@@ -172,13 +172,13 @@ impl Event {
 }
 
 impl Case {
-    pub fn new(events: impl IntoIterator<Item = Event>, workload: Workload) -> Self {
+    pub(crate) fn new(events: impl IntoIterator<Item = Event>, workload: Workload) -> Self {
         let mut events = events.into_iter();
         Self { events: std::array::from_fn(|_| events.next()), workload }
     }
 
     /// `others` are the further names that may stand alone, for the error.
-    pub fn parse(text: &str, others: &[&str]) -> Result<Self, String> {
+    pub(crate) fn parse(text: &str, others: &[&str]) -> Result<Self, String> {
         let mut words: Vec<_> = text.split(',').map(str::trim).collect();
         let last = words.pop().unwrap_or_default();
         let workload = named(&Workload::NAMED, last).ok_or_else(|| {
@@ -199,28 +199,28 @@ impl Case {
         Ok(Self::new(events?, workload))
     }
 
-    pub fn events(self) -> impl Iterator<Item = Event> {
+    pub(crate) fn events(self) -> impl Iterator<Item = Event> {
         self.events.into_iter().flatten()
     }
 
     /// The latency that its clients meet.
-    pub fn latency(self) -> Latency {
+    pub(crate) fn latency(self) -> Latency {
         self.events().fold(Latency::ONE_TICK, |earlier, event| match event {
             Event::Latency(latency) => latency,
             _ => earlier,
         })
     }
 
-    pub fn has(self, event: Event) -> bool {
+    pub(crate) fn has(self, event: Event) -> bool {
         self.events.contains(&Some(event))
     }
 
-    pub fn complexity(self) -> u64 {
+    pub(crate) fn complexity(self) -> u64 {
         self.workload as u64 + self.events().map(Event::complexity).sum::<u64>()
     }
 
     /// The cases with one event less, a milder one, or simpler clients.
-    pub fn simpler(self) -> Vec<Self> {
+    pub(crate) fn simpler(self) -> Vec<Self> {
         let mut all = vec![Self::new([], self.workload)];
         for (index, event) in self.events().enumerate() {
             for other in [None].into_iter().chain(event.simpler().into_iter().map(Some)) {

@@ -31,7 +31,7 @@ const LATENCY_PERIOD: u64 = 11;
 
 impl Stress {
     /// The stress of a sequence, given the model's. It takes nothing from `rng`, so the run's steps stay the same.
-    pub fn of_sequence(self, setup: &Setup, rng: &Dice, index: u64) -> Self {
+    pub(crate) fn of_sequence(self, setup: &Setup, rng: &Dice, index: u64) -> Self {
         let dice = || Dice::new(rng.clone().below(u32::MAX).into(), index);
         let drawn = |turn| Self::Case(case(setup, turn, &mut dice()));
         let gray_faults = gray::faults(setup);

@@ -53,7 +53,7 @@ pub(crate) struct Link {
 
 impl NodeFault {
     /// The fault that a model must allow. A hung disk needs none, because any timer may be late.
-    pub const fn kind(self) -> Option<Fault> {
+    pub(crate) const fn kind(self) -> Option<Fault> {
         match self {
             Self::Down | Self::Restarts => Some(Fault::Crash),
             Self::Paused => Some(Fault::Pause),
@@ -62,26 +62,26 @@ impl NodeFault {
         }
     }
 
-    pub const fn is_one_way(self) -> bool {
+    pub(crate) const fn is_one_way(self) -> bool {
         matches!(self, Self::SendsOnly | Self::ReceivesOnly)
     }
 
-    pub const fn is_gray(self) -> bool {
+    pub(crate) const fn is_gray(self) -> bool {
         self.hears_no_replica() || matches!(self, Self::HungDisk | Self::BrokenLink(..))
     }
 
     /// Whether it is a gray failure that puts every replica at a broken link.
-    pub const fn hears_no_replica(self) -> bool {
+    pub(crate) const fn hears_no_replica(self) -> bool {
         matches!(self, Self::Deaf | Self::ReachesOnlyController)
     }
 
     /// Whether a leader with this fault is what a model excepts by `deaf-leaders`.
-    pub fn deafens(self) -> bool {
+    pub(crate) fn deafens(self) -> bool {
         self.hears_no_replica() || self == Self::BrokenLink(Id::CONTROLLER, Direction::Incoming)
     }
 
     /// The links that it cuts at `node`, each as its sender and its receiver. `CutOff` is a partition instead.
-    pub fn cuts(self, node: Id, all: Set<Id>) -> Vec<[Id; 2]> {
+    pub(crate) fn cuts(self, node: Id, all: Set<Id>) -> Vec<[Id; 2]> {
         let others = all - [node].into();
         let (peers, direction) = match self {
             Self::SendsOnly | Self::Deaf => (others, Direction::Incoming),
@@ -96,7 +96,7 @@ impl NodeFault {
     }
 
     /// Shrinking prefers the lower ones.
-    pub const fn complexity(self) -> u64 {
+    pub(crate) const fn complexity(self) -> u64 {
         match self {
             Self::Down => 0,
             Self::Restarts => 1,
@@ -137,7 +137,7 @@ impl fmt::Display for NodeFault {
 
 impl Link {
     /// All, by their names in a case.
-    pub const NAMED: [(&'static str, Self); 11] = {
+    pub(crate) const NAMED: [(&'static str, Self); 11] = {
         use Direction::{Both, Incoming, Outgoing};
         use Target::{Controller, Follower, Leader};
         [
@@ -160,7 +160,7 @@ impl Link {
     }
 
     /// As [`NodeFault::deafens`].
-    pub fn deafens_leader(self) -> bool {
+    pub(crate) fn deafens_leader(self) -> bool {
         self == Self::new(Target::Leader, Target::Controller, Direction::Incoming)
     }
 }

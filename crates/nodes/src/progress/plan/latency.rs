@@ -26,10 +26,10 @@ impl Spread {
 }
 
 impl Latency {
-    pub const ONE_TICK: Self = Self { spread: Spread::Equal, ticks: 1 };
+    pub(crate) const ONE_TICK: Self = Self { spread: Spread::Equal, ticks: 1 };
 
     /// `None` if the word is not meant as a latency.
-    pub fn parse(word: &str) -> Option<Result<Self, String>> {
+    pub(crate) fn parse(word: &str) -> Option<Result<Self, String>> {
         let (spread, ticks) = word.split_once('-')?;
         let spread = named(&Spread::NAMED, spread)?;
         Some(match ticks.parse() {
@@ -38,26 +38,26 @@ impl Latency {
         })
     }
 
-    pub fn round_trip(self) -> u64 {
+    pub(crate) fn round_trip(self) -> u64 {
         2 * u64::from(self.ticks)
     }
 
     /// The ticks by which two round trips can differ.
-    pub fn jitter(self) -> u64 {
+    pub(crate) fn jitter(self) -> u64 {
         if self.spread == Spread::Equal { 0 } else { self.round_trip() - 2 }
     }
 
-    pub fn complexity(self) -> u64 {
+    pub(crate) fn complexity(self) -> u64 {
         self.spread as u64 + u64::from(self.ticks)
     }
 
-    pub fn simpler(self) -> impl Iterator<Item = Self> {
+    pub(crate) fn simpler(self) -> impl Iterator<Item = Self> {
         let shorter = [self.ticks / 2, self.ticks - 1].map(|ticks| Self { ticks, ..self });
         let steadier = [Spread::Equal, Spread::ByLink].map(|spread| Self { spread, ..self });
         steadier.into_iter().chain(shorter).filter(|it| it.ticks > 1)
     }
 
-    pub fn in_words(self) -> String {
+    pub(crate) fn in_words(self) -> String {
         let ticks = self.ticks;
         match self.spread {
             Spread::Equal => format!("each healthy message takes {ticks} ticks"),

@@ -33,20 +33,20 @@ pub(crate) enum Stress {
 impl Stress {
     const NAMED: [Self; 5] =
         [Self::None, Self::Load, Self::LeaderDies, Self::FollowerDies, Self::AnyCase];
-    pub const NAMES: [&'static str; 5] =
+    pub(crate) const NAMES: [&'static str; 5] =
         ["none", "load", "leader-dies", "follower-dies", "responsive"];
 
-    pub fn name(self) -> &'static str {
+    pub(crate) fn name(self) -> &'static str {
         Self::NAMES[Self::NAMED.iter().position(|&it| it == self).unwrap_or(0)]
     }
 
-    pub fn parse(text: &str) -> Result<Self, String> {
+    pub(crate) fn parse(text: &str) -> Result<Self, String> {
         let named = Self::NAMED.into_iter().find(|it| it.name() == text);
         named.map_or_else(|| Case::parse(text, &Self::NAMES).map(Self::Case), Ok)
     }
 
     #[inline]
-    pub fn case(self) -> Option<Case> {
+    pub(crate) fn case(self) -> Option<Case> {
         match self {
             Self::AnyCase => Some(Case::new([], Workload::SequentialWrites)),
             Self::Case(case) => Some(case),
@@ -55,21 +55,21 @@ impl Stress {
     }
 
     /// Whether nothing heals at the end of the run.
-    pub fn keeps_faults(self) -> bool {
+    pub(crate) fn keeps_faults(self) -> bool {
         let takes_steps = |it: &Event| !matches!(it, Event::BelowMinimum | Event::Latency(_));
         self.case().is_some_and(|it| it.events().find(takes_steps) != Some(Event::Recover))
     }
 
-    pub fn goes_below_minimum(self) -> bool {
+    pub(crate) fn goes_below_minimum(self) -> bool {
         self.case().is_some_and(|it| it.has(Event::BelowMinimum))
     }
 
-    pub fn complexity(self) -> u64 {
+    pub(crate) fn complexity(self) -> u64 {
         u64::from(self != Self::None) + self.case().map_or(0, Case::complexity)
     }
 
     /// The recovery phase in pictures, if it is not the usual one.
-    pub fn phase_in_words(self) -> Option<&'static str> {
+    pub(crate) fn phase_in_words(self) -> Option<&'static str> {
         Some(match self {
             Self::None => return None,
             Self::AnyCase | Self::Case(_) => match self.case()?.workload {

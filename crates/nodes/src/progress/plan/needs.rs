@@ -18,7 +18,7 @@ pub(crate) enum Need {
 }
 
 impl Need {
-    pub fn in_words(self) -> String {
+    pub(crate) fn in_words(self) -> String {
         match self {
             Self::Reads => "clients that read".into(),
             Self::CatchUp => "replicas that show their logs, and must catch up".into(),
@@ -35,7 +35,7 @@ impl Need {
 
 impl Stress {
     /// What a model would need for this stress.
-    pub fn lacks(self, setup: &Setup) -> Option<Need> {
+    pub(crate) fn lacks(self, setup: &Setup) -> Option<Need> {
         let case = match self {
             Self::None => return None,
             Self::Load => {
@@ -60,7 +60,7 @@ impl Stress {
     }
 
     /// Why a fault of this stress cannot happen.
-    pub fn lacks_fault(self, setup: &Setup) -> Option<&'static str> {
+    pub(crate) fn lacks_fault(self, setup: &Setup) -> Option<&'static str> {
         match self {
             Self::LeaderDies | Self::FollowerDies => {
                 Event::Hit(Target::Leader, NodeFault::Down).lacks_fault(setup)
@@ -69,7 +69,7 @@ impl Stress {
         }
     }
 
-    pub fn simpler(self, setup: &Setup) -> Vec<Self> {
+    pub(crate) fn simpler(self, setup: &Setup) -> Vec<Self> {
         let cases = self.case().into_iter().flat_map(Case::simpler).map(Self::Case);
         let cases = cases.filter(|it| it.lacks(setup).is_none() && it.lacks_fault(setup).is_none());
         (self != Self::None).then_some(Self::None).into_iter().chain(cases).collect()
@@ -77,12 +77,12 @@ impl Stress {
 }
 
 impl Event {
-    pub fn is_possible(self, setup: &Setup) -> bool {
+    pub(crate) fn is_possible(self, setup: &Setup) -> bool {
         self.lacks_claim(setup).is_none() && self.lacks_fault(setup).is_none()
     }
 
     /// The narrowest part of the gray failures that it belongs to.
-    pub fn gray_part(self) -> Option<Part> {
+    pub(crate) fn gray_part(self) -> Option<Part> {
         match self {
             Self::Hit(_, NodeFault::HungDisk) => Some(Part::HungDisks),
             Self::Hit(_, fault) if fault.hears_no_replica() => Some(Part::DeafLeaders),
@@ -92,7 +92,7 @@ impl Event {
         }
     }
 
-    pub fn lacks_claim(self, setup: &Setup) -> Option<Need> {
+    pub(crate) fn lacks_claim(self, setup: &Setup) -> Option<Need> {
         match self {
             Self::Hit(_, NodeFault::ReachesOnlyController)
             | Self::Cut(Link { peer: Target::Controller, .. })
@@ -118,7 +118,7 @@ impl Event {
         }
     }
 
-    pub fn lacks_fault(self, setup: &Setup) -> Option<&'static str> {
+    pub(crate) fn lacks_fault(self, setup: &Setup) -> Option<&'static str> {
         let (target, fault) = match self {
             Self::Hit(target, fault) => (target, fault.kind()?),
             Self::Cut(link) => (link.victim, Fault::Cut),

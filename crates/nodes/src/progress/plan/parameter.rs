@@ -10,7 +10,7 @@ const HELP: &str = "End each run with this liveness test: none, responsive, even
 
 impl Stress {
     /// `None` unless the model has a claim that needs it.
-    pub fn parameter<N: Node>(setup: &Setup) -> Option<Parameter<Nodes<N>>> {
+    pub(crate) fn parameter<N: Node>(setup: &Setup) -> Option<Parameter<Nodes<N>>> {
         let parameter = if setup.is_responsive {
             Parameter::new(
                 STRESS,

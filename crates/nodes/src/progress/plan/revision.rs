@@ -12,7 +12,7 @@ pub(crate) enum Revision {
 }
 
 impl Revision {
-    pub fn parameter<N: Node>() -> Parameter<Nodes<N>> {
+    pub(crate) fn parameter<N: Node>() -> Parameter<Nodes<N>> {
         let get = |model: &Nodes<N>| (model.setup.revision as u8).into();
         let parameter = Parameter::new(
             "recovery_revision",

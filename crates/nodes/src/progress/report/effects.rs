@@ -27,7 +27,7 @@ pub(super) struct Before {
 }
 
 impl Before {
-    pub fn of(simulator: Simulator<'_>, world: &mut World, node: Id) -> Self {
+    pub(super) fn of(simulator: Simulator<'_>, world: &mut World, node: Id) -> Self {
         // That marks the timers which the step leaves alone. No step depends on these times.
         world.shared.now = 1;
         let host = &mut *world.hosts[simulator.host_index(node)];
@@ -37,7 +37,7 @@ impl Before {
         Self { node, fields, timers, view: view(simulator, world, node) }
     }
 
-    pub fn describe(
+    pub(super) fn describe(
         &self,
         simulator: Simulator<'_>,
         world: &World,

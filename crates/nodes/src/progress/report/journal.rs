@@ -41,7 +41,7 @@ pub(super) enum Change {
 }
 
 impl Entry {
-    pub fn cause(&self, setup: &Setup) -> String {
+    pub(super) fn cause(&self, setup: &Setup) -> String {
         if let Step::Deliver { message, .. } = &self.step {
             return setup.message_in_words(message);
         }
@@ -54,16 +54,16 @@ impl Entry {
 }
 
 impl<'s> Journal<'s> {
-    pub fn new(simulator: Simulator<'s>, world: World) -> Self {
+    pub(super) fn new(simulator: Simulator<'s>, world: World) -> Self {
         Self { simulator, timeline: Timeline::new(simulator, &world), world, entries: Vec::new() }
     }
 
-    pub fn now(&self) -> Moment {
+    pub(super) fn now(&self) -> Moment {
         Moment { tick: self.world.shared.now, steps: self.entries.len() }
     }
 
     /// The step that has made a request, unless that is older than the recovery.
-    pub fn step_of(&self, request: Request) -> Option<usize> {
+    pub(super) fn step_of(&self, request: Request) -> Option<usize> {
         self.entries
             .iter()
             .position(|it| it.step.request().is_some_and(|(made, _)| made == request))

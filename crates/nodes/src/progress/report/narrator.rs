@@ -21,12 +21,12 @@ pub(super) struct Narrator<'n, 's> {
 }
 
 impl Narrator<'_, '_> {
-    pub fn say(&mut self, kind: &'static EventKind, words: String) {
+    pub(super) fn say(&mut self, kind: &'static EventKind, words: String) {
         self.story.happen(kind, None, [words.into()]);
     }
 
     /// The changes before the loop, the loop, and the changes during it.
-    pub fn tell_steps(&mut self, mut changes: BTreeSet<usize>, period: &Period) {
+    pub(crate) fn tell_steps(&mut self, mut changes: BTreeSet<usize>, period: &Period) {
         if period.steps.is_empty() {
             self.tell_changes("The last changes:", &changes);
             self.say(&events::STALL_HEADING, "No step keeps repeating.".into());
@@ -50,7 +50,7 @@ impl Narrator<'_, '_> {
         self.tell_changes("The last changes in that time:", &later);
     }
 
-    pub fn tell_end(&mut self, suspects: &[Id]) {
+    pub(crate) fn tell_end(&mut self, suspects: &[Id]) {
         let now = self.journal.now();
         self.story.at(now.tick);
         self.say(&events::STALL_HEADING, format!("At the end, in tick {}:", now.tick));

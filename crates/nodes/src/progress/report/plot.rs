@@ -59,7 +59,7 @@ struct PlottedRequest {
 }
 
 impl Plot {
-    pub fn of(
+    pub(super) fn of(
         journal: &Journal<'_>,
         log: &Requests,
         stall: Option<Stall>,

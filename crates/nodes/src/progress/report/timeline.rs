@@ -34,13 +34,13 @@ impl<T: Copy + PartialEq + Default> Series<T> {
         self.set(now, value);
     }
 
-    pub fn after(&self, steps: usize) -> T {
+    pub(super) fn after(&self, steps: usize) -> T {
         let last = self.0.iter().rfind(|(since, _)| since.steps <= steps);
         last.map(|&(_, value)| value).unwrap_or_default()
     }
 
     /// The moment from which a condition holds to the end, if it holds there.
-    pub fn since(&self, condition: impl Fn(T) -> bool) -> Option<Moment> {
+    pub(super) fn since(&self, condition: impl Fn(T) -> bool) -> Option<Moment> {
         let holding = self.0.iter().rev().take_while(|&&(_, value)| condition(value));
         holding.last().map(|&(since, _)| since)
     }
@@ -55,7 +55,7 @@ pub(super) struct Role {
 }
 
 impl Role {
-    pub fn is_outside(self) -> bool {
+    pub(crate) fn is_outside(self) -> bool {
         self.is_in_isr == Some(false)
     }
 }
@@ -72,7 +72,7 @@ pub(super) struct Lane {
 
 impl Lane {
     /// The ticks in which the node has left the ISR. A time without a leader has no ISR, and does not count.
-    pub fn isr_exits(&self) -> Vec<u64> {
+    pub(crate) fn isr_exits(&self) -> Vec<u64> {
         let known = self.roles.0.iter().filter_map(|(at, role)| Some((at.tick, role.is_in_isr?)));
         let known: Vec<_> = known.collect();
         known.windows(2).filter(|pair| pair[0].1 && !pair[1].1).map(|pair| pair[1].0).collect()
@@ -89,7 +89,7 @@ pub(super) struct Timeline {
 }
 
 impl Timeline {
-    pub fn new(simulator: Simulator<'_>, world: &World) -> Self {
+    pub(super) fn new(simulator: Simulator<'_>, world: &World) -> Self {
         let mut timeline = Self {
             lanes: vec![Lane::default(); simulator.hosts()],
             has_leader: Series::default(),
@@ -100,7 +100,7 @@ impl Timeline {
         timeline
     }
 
-    pub fn observe(&mut self, simulator: Simulator<'_>, world: &World, now: Moment) {
+    pub(super) fn observe(&mut self, simulator: Simulator<'_>, world: &World, now: Moment) {
         for (node, lane) in simulator.ids().zip(&mut self.lanes) {
             lane.faults.set(now, fault_of(world, self.outage, node));
         }
@@ -137,7 +137,7 @@ impl Timeline {
     }
 
     /// The first moment from which one of these replicas stays outside the ISR.
-    pub fn outside_since(&self, nodes: Set<Id>) -> Option<Moment> {
+    pub(crate) fn outside_since(&self, nodes: Set<Id>) -> Option<Moment> {
         let since = |node: Id| self.lanes[node.index()].roles.since(Role::is_outside);
         nodes.iter().filter_map(since).min_by_key(|moment| moment.steps)
     }

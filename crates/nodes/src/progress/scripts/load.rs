@@ -82,7 +82,7 @@ impl Writer {
     }
 
     /// After a refusal, it tries the other nodes.
-    pub fn write(&mut self, driver: &mut Driver<'_>) -> Result<(), Halt> {
+    pub(super) fn write(&mut self, driver: &mut Driver<'_>) -> Result<(), Halt> {
         let nodes = driver.simulator.nodes;
         let first = self.node.index();
         let mut refused = None;
@@ -116,7 +116,7 @@ impl Writer {
     }
 
     /// Whether all its writes have succeeded.
-    pub fn is_content(&mut self, driver: &mut Driver<'_>) -> bool {
+    pub(crate) fn is_content(&mut self, driver: &mut Driver<'_>) -> bool {
         self.take_answers(driver, None);
         self.failed.is_none() && driver.requests().awaited().next().is_none()
     }

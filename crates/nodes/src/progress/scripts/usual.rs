@@ -42,7 +42,7 @@ struct Patience {
 
 impl Recovery {
     /// Returns the further claim that has failed, if one has. The checks judge the rest, by the last state.
-    pub fn play(&mut self, driver: &mut Driver<'_>) -> Result<Option<Stall>, Halt> {
+    pub(crate) fn play(&mut self, driver: &mut Driver<'_>) -> Result<Option<Stall>, Halt> {
         let simulator = driver.simulator;
         let down = kept_down(driver.world());
         if !down.is_empty() {
@@ -67,7 +67,7 @@ impl Recovery {
     }
 
     /// Begins a phase. Returns the number of rounds that a client would try.
-    pub fn begin(&mut self, driver: &mut Driver<'_>) -> u64 {
+    pub(crate) fn begin(&mut self, driver: &mut Driver<'_>) -> u64 {
         driver.begin_phase();
         self.ticks = 0;
         self.target = None;
@@ -111,7 +111,7 @@ impl Recovery {
     }
 
     /// Lets clients try until they are served and, if all nodes are up, all have caught up.
-    pub fn serve(&mut self, driver: &mut Driver<'_>) -> Result<(), Halt> {
+    pub(crate) fn serve(&mut self, driver: &mut Driver<'_>) -> Result<(), Halt> {
         let rounds = self.begin(driver);
         let began = driver.now();
         let mut client = Client::default();
@@ -152,7 +152,7 @@ impl Recovery {
     }
 
     /// Raises the target, and returns whether the cluster has recovered.
-    pub fn check_end(&mut self, driver: &Driver<'_>) -> bool {
+    pub(crate) fn check_end(&mut self, driver: &Driver<'_>) -> bool {
         self.check_end_unless(driver, |_, _| false)
     }
 

@@ -12,5 +12,4 @@ mod state;
 mod steps;
 
 pub use model::AsyncIsrModel;
-pub use state::{AsyncIsrSettings, AsyncIsrState, HwOver};
-pub use steps::AsyncIsrStep;
+pub use state::{AsyncIsrSettings, HwOver};

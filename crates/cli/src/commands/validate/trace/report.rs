@@ -233,7 +233,7 @@ impl TraceReport {
     }
 
     /// Whether the trace is undecided only because it tests too little.
-    pub fn tests_nothing(&self) -> bool {
+    pub(crate) fn tests_nothing(&self) -> bool {
         [&self.misfits, &self.doubts, &self.violations].into_iter().all(Vec::is_empty)
             && !self.tests_main_invariant()
     }
