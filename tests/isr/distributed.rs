@@ -2,7 +2,6 @@
 
 use crate::support::command::{Folder, Printed, run};
 use crate::support::files::{project, regression};
-use highwater::picture::Picture;
 use highwater::scenario::ScenarioFile;
 use highwater_base::test_size::sized;
 
@@ -234,12 +233,10 @@ fn only_the_keys_of_an_earlier_release_select_its_revision() {
             .unwrap()
         };
         let file = parse(&parse(&json).to_json());
-        let text = Picture::of(&file).text(400);
-        assert_eq!(
-            text.contains("without judge-by-targets, keep-busy-followers, drop-deaf-followers, wait-for-catch-up, join-in-turn, stop-when-deaf, hand-over, fence-old-heartbeats"),
-            revision == 0,
-            "{text}"
-        );
+        let later = "judge-by-targets keep-busy-followers drop-deaf-followers wait-for-catch-up join-in-turn \
+                     stop-when-deaf hand-over fence-old-heartbeats";
+        let off = highwater_engine::model::rules_off(&file.scenario.model).join(" ");
+        assert_eq!(off, if revision == 0 { later } else { "" }, "{parameters}");
     }
 }
 

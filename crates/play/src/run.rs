@@ -50,7 +50,7 @@ pub(crate) fn play_in(options: &PlayOptions, request: Request<'_>) -> Result<Pla
     play_with_account(options, request).map(|(played, _)| played)
 }
 
-/// As [`play_in`], with the numbers that the report has in words.
+/// As `play_in`, with the numbers that the report has in words.
 pub fn play_with_account(
     options: &PlayOptions,
     request: Request<'_>,

@@ -148,6 +148,7 @@ impl<M: Checked> Registration<M> {
     }
 
     /// Sets the name of the group of models that share its options, as in `the models paxos:...`.
+    #[doc(hidden)]
     #[must_use]
     pub fn with_family(self, family: &'static str) -> Self {
         Self { family, ..self }
@@ -160,17 +161,20 @@ impl<M: Checked> Registration<M> {
     }
 
     /// The model in its strictest variant, which should have no violation.
+    #[doc(hidden)]
     pub const fn strict(&self) -> &M {
         &self.strict
     }
 
     /// Sets the named sets of rules, each with a description in one sentence.
+    #[doc(hidden)]
     #[must_use]
     pub fn variants(self, variants: &'static [(&'static str, &'static str)]) -> Self {
         Self { variants, ..self }
     }
 
     /// Sets how operation sequences are generated. The default is random walks.
+    #[doc(hidden)]
     #[must_use]
     pub fn drawn_by(self, sequences: Sequences<M>) -> Self {
         Self { sequences, ..self }
@@ -178,6 +182,7 @@ impl<M: Checked> Registration<M> {
 
     /// Sets the fuzz targets, and the encoding of their inputs. By default an input is a list of choices among the
     /// offered operations.
+    #[doc(hidden)]
     #[must_use]
     pub fn fuzzed(self, codec: impl Codec<M> + 'static, targets: &'static [FuzzTarget]) -> Self {
         Self { codec: Box::new(codec), targets, ..self }
@@ -202,6 +207,7 @@ impl<M: Checked> Registration<M> {
     }
 
     /// Enables traces that include answers to clients, and that all general invariants can check.
+    #[doc(hidden)]
     #[must_use]
     pub fn traced(self) -> Self
     where
@@ -220,18 +226,21 @@ impl<M: Checked> Registration<M> {
     }
 
     /// Enables `conform`, for a model that imitates a reference with golden runs.
+    #[doc(hidden)]
     #[must_use]
     pub fn with_reference<R: Reference>(self) -> Self {
         Self { golden: Some((R::FORMAT, conform::<R>)), ..self }
     }
 
     /// The corpus folder for fuzz inputs that encode operations.
+    #[doc(hidden)]
     pub fn inputs(&self) -> &'static str {
         let target = self.targets.iter().find(|target| target.takes_operations);
         target.map_or("inputs", |target| target.seeds)
     }
 
     /// Erases the type of the model, as commands need it.
+    #[doc(hidden)]
     pub fn into_any(self) -> Registration<AnyModel> {
         let Self { model, strict, sequences, codec, living, tracing, plan, .. } = self;
         let living =
@@ -283,6 +292,7 @@ impl<M: Checked> Registration<M> {
 
 impl Registration<AnyModel> {
     /// Writes and checks the model's traces.
+    #[doc(hidden)]
     pub fn tracing(&self) -> &Tracing<AnyModel> {
         self.tracing.as_ref().unwrap_or_else(|| unreachable!("into_any always sets tracing"))
     }

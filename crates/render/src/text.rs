@@ -72,7 +72,7 @@ impl Picture {
         strip_str(&self.coloured_text_of_the_expected(width)).to_string()
     }
 
-    /// Like [`text_of_the_expected`](Self::text_of_the_expected), with terminal colours.
+    /// Like `text_of_the_expected`, with terminal colours.
     pub fn coloured_text_of_the_expected(&self, width: usize) -> String {
         let first = self.violations.first();
         let first = first

@@ -36,7 +36,7 @@ impl Partition {
     }
 
     /// Stops all faults, then writes periodically until the partition has recovered, within
-    /// [`Settings::recovery_ticks_max`].
+    /// `Settings::recovery_ticks_max`.
     pub fn recover(&mut self, out: &mut impl Recorder) {
         out.observe(Event::RecoveryStarted, self);
         self.stop_faults(out);

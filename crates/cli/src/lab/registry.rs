@@ -66,6 +66,7 @@ impl Lab {
     }
 
     /// Registers several models of any type.
+    #[doc(hidden)]
     #[must_use]
     pub fn register_all(
         mut self,
@@ -76,6 +77,7 @@ impl Lab {
     }
 
     /// Adds a command.
+    #[doc(hidden)]
     #[must_use]
     pub fn command<C: Command>(mut self) -> Self {
         self.commands.push(Box::new(Boxed::<C>(PhantomData)));
@@ -83,6 +85,7 @@ impl Lab {
     }
 
     /// Adds a real system for `play`: see [`System`].
+    #[doc(hidden)]
     #[must_use]
     pub fn system(mut self, system: System) -> Self {
         self.systems.push(system);
@@ -97,6 +100,7 @@ impl Lab {
     }
 
     /// Sets scenario files, each of which fails without a rule. `nightly` then need not search without that rule.
+    #[doc(hidden)]
     #[must_use]
     pub fn counterexamples(self, texts: &'static [&'static str]) -> Self {
         Self { counterexamples: texts, ..self }

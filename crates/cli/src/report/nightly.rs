@@ -19,7 +19,7 @@ const SHARDS_MAX: u64 = 1_000;
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct NightlyResult {
-    /// [`NIGHTLY_FORMAT`].
+    /// `NIGHTLY_FORMAT`.
     pub format: String,
     /// `violated` if there are findings other than a step that has not ended; `interrupted`; `incomplete` if a stage
     /// did not run or an invariant was not tested, and as long as the run has not ended; else `clean`.

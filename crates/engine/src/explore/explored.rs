@@ -123,7 +123,7 @@ pub struct Progress {
 
 impl Progress {
     /// The number of states beyond which fingerprints of `bits` bits make the result undecided, if later states are
-    /// reached again as often as those so far. See [`Collisions::are_improbable`].
+    /// reached again as often as those so far. See `Collisions::are_improbable`.
     pub fn conclusive_states(&self, bits: u32) -> f64 {
         let again =
             self.generated.saturating_sub(self.distinct) as f64 / self.distinct.max(1) as f64;

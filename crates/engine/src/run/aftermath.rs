@@ -69,7 +69,7 @@ pub fn awaited() -> Option<PropertyId> {
     if let Extent::Until(property) = EXTENT.get() { Some(property) } else { None }
 }
 
-/// Whether a run has ended by [`ENDED`].
+/// Whether a run has ended by `ENDED`.
 pub fn has_ended<M: Checked>(run: &Run<'_, M>) -> bool {
     run.halted == Some(ENDED)
 }
@@ -99,7 +99,7 @@ impl Aftermath {
     /// Counts a step after which `findings` has a violation.
     ///
     /// # Errors
-    /// [`ENDED`], if the phase must end here.
+    /// `ENDED`, if the phase must end here.
     #[cold]
     pub fn step(&mut self, findings: &Findings, is_slow: bool) -> Result<(), &'static str> {
         let is_violated = |property| findings.violations.iter().any(|it| it.property == property);

@@ -26,7 +26,7 @@ pub struct Seen {
     /// Whether a read returned a value that was never written.
     pub invented: bool,
     /// Ticks after the last fault until a write was accepted and all nodes had the same data. `None` if it took more
-    /// than [`BACK_TICKS_MAX`], or if a limit ended the run earlier.
+    /// than `BACK_TICKS_MAX`, or if a limit ended the run earlier.
     pub back_ticks: Option<u64>,
 }
 

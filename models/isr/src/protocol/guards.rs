@@ -16,7 +16,7 @@
 //! Scenarios and fuzz inputs list only the guards that are off, so a later guard is on in all older files of the
 //! variants that have it. They keep their results only if the guard names a check that the protocol already makes. So
 //! mark it as published if `published` makes the check, and if the check is part of another guard, require both. A
-//! guard with new behaviour first needs a parameter for the revision, as in `models/isr-distributed/src/revision/`.
+//! guard with new behaviour first needs a parameter for the revision, as `isr:distributed` has.
 
 use crate::protocol::knowledge::{Hw, Reads};
 use highwater_invariants::InvariantId;
