@@ -206,7 +206,7 @@ fn the_workflow_of_the_guide_runs_a_users_program() {
     let job = tempfile::tempdir().unwrap();
     let mut install = step(&job, "action-install");
     // As `cargo add` writes it in docs/guides/your-protocol.md.
-    let dependency = r#"highwater = { version = "0.1.1", path = "../highwater/crates/light", package = "highwater-light" }"#;
+    let dependency = r#"highwater = { version = "0.2.0", path = "../highwater/crates/light", package = "highwater-light" }"#;
     fs::write(job.path().join("repository/Cargo.toml"), dependency).unwrap();
     // A real build takes minutes.
     let script = format!(
