@@ -55,11 +55,7 @@ fn a_scenario_with_anything_unknown_is_refused_with_its_place() {
     refused_change(
         "scenario/2",
         "scenario/3",
-        &[
-            "at format: ",
-            "highwater-scenario/3",
-            "reads \"highwater-scenario/2\" and \"isr-scenario/1\"",
-        ],
+        &["at format: ", "highwater-scenario/3", "reads \"highwater-scenario/2\" and earlier ones"],
     );
     refused_change("\"operations\"", "\"opps\"", &["line 2, ", "at opps: ", "known are format, "]);
     // The name of `operations` in a former format.

@@ -99,6 +99,17 @@ fn options_that_contradict_a_folder_are_refused() {
 const FURTHER_EPOCHS: &str =
     r#"not checked: saved without these checks; a scenario gets them by "further_epochs": true"#;
 
+/// The rules of `isr:distributed` that came after each folder was written.
+const LACKING_RULES: [(&str, &str); 3] = [
+    (
+        "distributed",
+        "judge-by-targets keep-busy-followers drop-deaf-followers wait-for-catch-up join-in-turn stop-when-deaf \
+         hand-over fence-old-heartbeats",
+    ),
+    ("distributed-revision-2", "judge-by-targets join-in-turn stop-when-deaf hand-over"),
+    ("distributed-revision-3", "join-in-turn stop-when-deaf hand-over"),
+];
+
 /// Each folder of `corpus/explorations` has an unfinished exploration by the released or an early version.
 #[test]
 fn folders_of_early_builds_open() {
@@ -143,6 +154,11 @@ fn folders_of_early_builds_open() {
                 && let Some(open) = released.get_mut("not_applicable")
             {
                 open["further epochs"] = FURTHER_EPOCHS.into();
+            }
+            // An earlier revision is today's protocol without the later rules.
+            if let Some((_, rules)) = LACKING_RULES.iter().find(|it| exploration.ends_with(it.0)) {
+                released["rules"] =
+                    format!("isr:distributed without {}", rules.replace(' ', " without ")).into();
             }
             for (field, value) in &released {
                 assert_eq!(&resumed[field], value, "{command}: {field}");

@@ -327,7 +327,12 @@ fn the_schema_refuses_unknown_missing_and_mistyped_fields() {
         assert!(!is_valid(place, &|part| drop(part.insert("unknown".into(), json!(1)))), "{place}");
     }
     for field in picture.as_object().unwrap().keys() {
-        assert!(!is_valid("", &|part| drop(part.remove(field))), "{field} is missing");
+        let is_optional = field == "story";
+        assert_eq!(
+            is_valid("", &|part| drop(part.remove(field))),
+            is_optional,
+            "{field} is missing"
+        );
         assert!(!is_valid("", &|part| part[field] = json!(0.5)), "{field} is a fraction");
     }
 }

@@ -7,6 +7,12 @@ use crate::support::files::{files, project};
 #[test]
 fn unshrunk_findings_keep_their_results() {
     assert_results_are_kept("tests/stored/unshrunk/ef290e4c", 20);
+    assert_results_are_kept("tests/stored/shrunk/ef290e4c", 1);
+}
+
+#[test]
+fn findings_of_revision_1_keep_their_results() {
+    assert_results_are_kept("tests/stored/shrunk/ef8a4939", 2);
 }
 
 /// These runs of revision 2 of `isr:distributed` end with various cases.

@@ -1,4 +1,4 @@
-//! Turns the JSON that earlier releases have stored into today's. No other module knows their files.
+//! Turns the scenarios and checkpoints that earlier releases have stored into today's.
 //!
 //! This file lists what the models have gained. The other two apply that to a file as it is loaded.
 
