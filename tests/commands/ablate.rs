@@ -7,7 +7,7 @@ use predicates::str::contains;
 #[test]
 fn ablate_finds_the_violation_behind_each_rule() {
     let folder = Folder::new();
-    let json = folder.run("ablate --guard epoch-check,commit-on-min-insync --json", 0).json();
+    let json = folder.run("ablate --rule epoch-check,commit-on-min-insync --json", 0).json();
     let guards = json["guards"].as_array().unwrap();
     assert_eq!(guards.len(), 2);
     assert_eq!(guards[0]["name"], "epoch-check");

@@ -35,7 +35,7 @@ Examples:
   highwater ablate --json")]
 pub(crate) struct Ablate {
     /// Disable only these rules, each in turn; see `list rules` [default: all]
-    #[arg(long = "rule", alias = "guard", value_name = "RULES", value_delimiter = ',', value_parser = parse::name)]
+    #[arg(long = "rule", value_name = "RULES", value_delimiter = ',', value_parser = parse::name)]
     rules: Vec<String>,
 
     /// Run at most N sequences for each rule

@@ -115,7 +115,7 @@ pub(crate) struct Explore {
     max_memory: Option<ByteSize>,
 
     /// Length of fingerprints, 48 to 128: longer ones collide less [default: 64]
-    #[arg(long, help_heading = BOUNDS, alias = "fingerprint", value_name = "BITS",
+    #[arg(long, help_heading = BOUNDS, value_name = "BITS",
         value_parser = clap::value_parser!(u32).range(48..=128))]
     fingerprint_bits: Option<u32>,
 

@@ -34,7 +34,6 @@ pub(crate) enum Listing {
     Models,
     Variants,
     /// Rules that --without disables
-    #[value(alias = "guards")]
     Rules,
     Invariants,
     Operations,
