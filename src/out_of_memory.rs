@@ -12,7 +12,10 @@ struct Checked;
 
 #[inline]
 fn checked(memory: *mut u8) -> *mut u8 {
-    if memory.is_null() { end() } else { memory }
+    if memory.is_null() {
+        end();
+    }
+    memory
 }
 
 #[cold]

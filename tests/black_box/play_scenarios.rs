@@ -219,7 +219,7 @@ fn no_process_is_left_even_if_play_is_killed() {
         "it ended without an answer to `hello`",
     );
     let first = child();
-    assert!(!first.is_empty());
+    assert_ne!(first.len(), 0);
     until("the driver's child ends with the run", || !runs(&first));
     std::fs::remove_file(&file).unwrap();
     let mut play = Command::new(executable());

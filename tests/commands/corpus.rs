@@ -69,7 +69,7 @@ fn inputs_without_a_configuration_use_the_given_one() {
     let corpus = |line: &str| folder.command(&format!("corpus {line} {model}"));
     corpus("generate inputs --sequences 2000").assert().code(0);
     corpus("minimize inputs --out fewer").assert().code(0);
-    assert!(!files(folder.path("fewer")).is_empty());
+    assert_ne!(files(folder.path("fewer")).len(), 0);
     for input in files(folder.path("inputs")) {
         corpus("to-scenario --out out").arg(input).assert().code(0);
     }

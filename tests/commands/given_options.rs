@@ -15,7 +15,7 @@ use std::collections::BTreeSet;
 fn shrunk_parameters(options: &str) -> Vec<Value> {
     let result = run(&format!("search --sequences 60 --keep-going --json {options}"), 1).json();
     let findings = result["findings"].as_array().unwrap();
-    assert!(!findings.is_empty());
+    assert_ne!(findings.len(), 0);
     findings.iter().map(|finding| finding["scenario"]["parameters"].clone()).collect()
 }
 

@@ -121,7 +121,7 @@ fn a_killed_worker_is_reported_and_any_number_resumes() {
             if process != victim && !is_done {
                 assert_eq!(output.status.code(), Some(3), "{told}");
                 assert!(told.contains("has ended before the work was done"), "{told}");
-                assert!(output.stdout.is_empty());
+                assert_eq!(output.stdout, b"");
             }
         }
     }

@@ -111,7 +111,7 @@ fn no_more_memory_is_used_than_is_allowed() {
     };
     let checkpoint = Checkpoint::write(folder.path());
     within(&whole, memory_max).run_with(Some(&checkpoint), || true, on_progress).unwrap();
-    assert!(!runs_in(folder.path()).is_empty());
+    assert_ne!(runs_in(folder.path()).len(), 0);
 }
 
 /// Explores every protocol and some examples by command. A tenth of the memory must give the same output and the same

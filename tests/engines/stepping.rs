@@ -181,6 +181,6 @@ fn a_goal_with_unknown_names_is_no_proof() {
         look_ahead(&scenario, Selection::NONE, Some(&goal), 500, &|| true)
     };
     assert_eq!(ahead("node-2 laeds").unheard, ["laeds"]);
-    assert!(ahead("HW >= 99").unheard.is_empty());
+    assert_eq!(ahead("HW >= 99").unheard, Vec::<String>::new());
     assert!(ahead("node-1 leads").found.unwrap().take.is_empty(), "it is so from the beginning");
 }

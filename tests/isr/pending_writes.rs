@@ -267,11 +267,11 @@ fn waiting_writes_are_listed_by_offset() {
         assert_eq!(offsets.len(), group.partition().pending_writes());
         offsets
     };
-    assert!(offsets(&group).is_empty());
+    assert_eq!(offsets(&group), Vec::<u32>::new());
     group.submit("k", "v1", AckLevel::AllIsr).unwrap().unwrap_err();
     group.client_write("k", "v2", AckLevel::Leader).unwrap();
     group.submit("k", "v3", AckLevel::AllIsr).unwrap().unwrap_err();
     assert_eq!(offsets(&group), [1, 3]);
     group.run_until_idle().unwrap();
-    assert!(offsets(&group).is_empty());
+    assert_eq!(offsets(&group), Vec::<u32>::new());
 }

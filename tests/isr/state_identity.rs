@@ -282,7 +282,7 @@ fn recording_does_not_change_a_run() {
         let recovered = model.recover(&mut plain, &mut checker, &mut findings);
         assert_eq!(model.tell_recovery(&mut told, &mut story), recovered);
         assert_eq!(fingerprint(&told), fingerprint(&plain));
-        assert!(!story.take().is_empty());
+        assert_ne!(story.take(), []);
     }
 }
 

@@ -28,7 +28,7 @@ fn model(preset: Preset) -> KipModel {
 /// Replays the findings of a search in this folder, and certifies each as shortest.
 pub(super) fn findings_are_confirmed_and_shortest(folder: &Folder) {
     let files = files(folder.path("findings"));
-    assert!(!files.is_empty());
+    assert_ne!(files.len(), 0);
     for file in &files {
         folder.command("replay").arg(file).assert().code(0).stdout(contains("as expected"));
         folder.command("shrink --certify").arg(file).assert().code(0).stdout(contains("certified"));

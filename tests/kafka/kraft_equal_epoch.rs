@@ -23,9 +23,9 @@ fn the_saved_loss_is_a_shortest_one() {
 #[test]
 fn skipping_the_record_prevents_the_loss() {
     let mut loss = saved_loss();
-    assert!(!run(&loss, loss.model.usual()).failures.is_empty());
+    assert_ne!(run(&loss, loss.model.usual()).failures.len(), 0);
     loss.model.settings.rules = loss.model.settings.rules.with_equal_epoch_applied(false);
-    assert!(run(&loss, loss.model.usual()).failures.is_empty());
+    assert_eq!(run(&loss, loss.model.usual()).failures, []);
 }
 
 #[test]

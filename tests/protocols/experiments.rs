@@ -74,7 +74,7 @@ fn every_experiment_runs_on_every_protocol() {
     for protocol in &PROTOCOLS {
         for experiment in &EXPERIMENTS {
             for trial in (experiment.run)(protocol) {
-                assert!(!trial.facts.is_empty());
+                assert_ne!(trial.facts.len(), 0);
                 let picture = trial.subject.picture("a title".into());
                 assert_eq!(picture.actors.len(), trial.subject.nodes.len());
             }

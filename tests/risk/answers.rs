@@ -48,7 +48,10 @@ fn groups_have_their_smallest_losses_and_remedies() {
     let rack = json!([{"failure": "rack-power-loss", "brokers": [1, 2], "rack": "east"}]);
     assert_eq!(events["losses"][0]["events"], rack);
     assert!(sets(&group(&report, "profiles-0")["losses"]).contains(&"lag+stop+stop".into()));
-    assert!(remedies(group(&report, "invoices-0"), "disk-loss+all-power-loss").is_empty());
+    assert_eq!(
+        remedies(group(&report, "invoices-0"), "disk-loss+all-power-loss"),
+        Vec::<String>::new()
+    );
     assert_eq!(texts(&report["notes"]), ["Compaction is not modelled: profiles."]);
 }
 

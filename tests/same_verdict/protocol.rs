@@ -180,12 +180,8 @@ impl Run {
     fn record(&mut self, node: usize, operation: Json, effects: Vec<Json>, mut lines: Vec<Json>) {
         let (Replica { epoch, log, hw, leads, .. }, name) =
             (self.replicas[node].clone(), self.name(node));
-        let before = self
-            .steps
-            .iter()
-            .rfind(|it| it.node == name)
-            .map(|it| it.shown.clone())
-            .unwrap_or_default();
+        let before =
+            self.steps.iter().rfind(|it| it.node == name).map_or_default(|it| it.shown.clone());
         let kept = log.iter().zip(&before.entries).take_while(|(one, other)| one == other).count();
         lines.extend(
             (kept < before.entries.len())

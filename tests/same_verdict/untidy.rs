@@ -53,12 +53,8 @@ impl Omission {
                 }
                 Self::Crashes => kill(file),
                 Self::End => {
-                    file.torn = file
-                        .lines
-                        .drain(place..)
-                        .next()
-                        .map(|it| it.to_string())
-                        .unwrap_or_default();
+                    file.torn =
+                        file.lines.drain(place..).next().map_or_default(|it| it.to_string());
                     file.torn.truncate(dice.below(file.torn.len().max(1) as u32) as usize);
                 }
                 Self::Beginning => drop(file.lines.drain(..place)),

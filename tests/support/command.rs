@@ -36,8 +36,8 @@ pub fn executable() -> PathBuf {
 /// Brings a program of the workspace up to date, and returns its file. Cargo does that only for its own package's tests.
 pub(crate) fn built(name: &str) -> PathBuf {
     let tests = std::env::current_exe().unwrap();
-    // A test is in `PROFILE/deps`, or since Rust 1.100 below `PROFILE/build`.
-    let inner = tests.ancestors().find(|it| it.ends_with("deps") || it.ends_with("build"));
+    // A test is below `PROFILE/build`.
+    let inner = tests.ancestors().find(|it| it.ends_with("build"));
     let folder = inner.and_then(Path::parent).expect("cargo's layout of tests is known");
     let profile = folder.file_name().filter(|&it| it != "debug").unwrap_or("dev".as_ref());
     let mut cargo = Command::new(env!("CARGO"));

@@ -206,7 +206,7 @@ impl Random {
             0 => assert!(stem.iter().all(missing) && cycle & self.then == 0),
             2 => assert!(cycle & !self.then != 0),
             4 => assert!(has_exception, "{self:?} {lasso:?}"),
-            _ => assert!(cycle & self.then == 0),
+            _ => assert_eq!(cycle & self.then, 0),
         }
         // The state that `leads_to` starts from is in the stem, or in the cycle.
         if promise == 3 && cycle & self.first == 0 {

@@ -89,7 +89,7 @@ fn compare(
     }
     let mut outcome = align(replicas, committed);
     replicas.iter_mut().for_each(Replica::finish);
-    let mut policy = registry.map(|it| it.policy(&partition.topic)).unwrap_or_default();
+    let mut policy = registry.map_or_default(|it| it.policy(&partition.topic));
     if replicas.iter().any(|replica| replica.report.cleaned.is_some()) {
         policy.is_compacted.get_or_insert(true);
     }

@@ -24,7 +24,7 @@ impl Report {
             }
             body.push_str(&format!("<h2>{}</h2>", escaped(&name.to_string())));
             body.push_str(&partition.to_html());
-            body.push_str(&life.map(Life::to_html).unwrap_or_default());
+            body.push_str(&life.map_or_default(Life::to_html));
         }
         document("Replicas on disk", &body)
     }

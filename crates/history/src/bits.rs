@@ -4,7 +4,7 @@ use smallvec::SmallVec;
 
 /// A bit set of small numbers. Its length depends on its largest number.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
-pub(super) struct Bits(SmallVec<[u64; 2]>);
+pub(super) struct Bits(SmallVec<u64, 2>);
 
 impl Bits {
     pub(super) fn contains(&self, number: usize) -> bool {

@@ -36,7 +36,7 @@ impl<'v> Steps<'v> {
             ("send", _) if !operation.key.is_null() => steps.sends.push((&operation.key, value)),
             (_, Value::Array(all)) => {
                 for step in all {
-                    match step.as_array().map(Vec::as_slice).unwrap_or_default() {
+                    match step.as_array().map_or_default(Vec::as_slice) {
                         [kind, log, value] if name(kind) == Some("send") => {
                             steps.sends.push((log, value));
                         }

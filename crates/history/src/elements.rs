@@ -98,7 +98,7 @@ fn of_collection(operations: &[Operation], is_set: bool) -> Account {
         read.output.as_ref().and_then(Value::as_array).map_or(&[], Vec::as_slice)
     }
     let last = answered(operations, true).max_by_key(|read| read.called);
-    let of_last = last.map(found).unwrap_or_default();
+    let of_last = last.map_or_default(found);
     let longest = answered(operations, true).map(found).max_by_key(|found| found.len());
     let longer = longest.filter(|found| found.len() > of_last.len()).unwrap_or_default();
     let (mut in_last, mut in_longest) = (Copies::of(of_last), Copies::of(longer));

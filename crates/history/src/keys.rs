@@ -74,7 +74,7 @@ pub(super) fn take_apart(operations: &mut [Operation], keys: Keys) -> Result<boo
         let (key, input) = (key.clone(), input.clone());
         (operation.key, operation.input) = (key, input);
         if let Some(output) = &mut operation.output {
-            *output = pair(output).map(|(_, value)| value.clone()).unwrap_or_default();
+            *output = pair(output).map_or_default(|(_, value)| value.clone());
         }
     }
     Ok(true)

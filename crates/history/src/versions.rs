@@ -140,7 +140,7 @@ impl Versions {
 
     /// The pieces from last to first, each with the number and length of the content before it.
     pub(super) fn back(&self, number: u32) -> impl Iterator<Item = (&Piece, u32, usize)> {
-        let node = |number: u32| Some(self.node(number)).filter(|_| number != Self::EMPTY);
+        let node = |number: u32| (number != Self::EMPTY).then(|| self.node(number));
         std::iter::successors(node(number), move |last| node(last.before))
             .map(|last| (&last.piece, last.before, self.node(last.before).content.length))
     }

@@ -31,7 +31,7 @@ impl TryFrom<Value> for Answer {
     /// Names the invalid field in errors, unlike an untagged enum.
     fn try_from(mut answer: Value) -> Result<Self, String> {
         fn take<T: DeserializeOwned>(answer: &mut Value, field: &str) -> Result<T, String> {
-            let value = answer.get_mut(field).map(Value::take).unwrap_or_default();
+            let value = answer.get_mut(field).map_or_default(Value::take);
             let shown = if value.is_null() { "missing".into() } else { value.to_string() };
             serde_json::from_value(value).map_err(|why| format!("`{field}` is {shown}: {why}"))
         }

@@ -55,8 +55,8 @@ pub(crate) fn of(hello: &Hello) -> Result<Nodes<Remote>, String> {
         model = caught(|| model.varying(option.name.0, option.values.clone()))?;
     }
     let mut hosted = Hosted::default();
-    hosted.roles = [Some(&hello.replica), hello.controller.as_ref()]
-        .map(|it| it.map(role).unwrap_or_default());
+    hosted.roles =
+        [Some(&hello.replica), hello.controller.as_ref()].map(|it| it.map_or_default(role));
     (hosted.reports_state, hosted.seeds) = (program().form != Form::Instance, hello.seeds);
     hosted.can_report_state = hello.reports_state;
     hosted.is_zero_ambiguous = hello.omits_zero_epoch;

@@ -419,11 +419,11 @@ impl Assigning for Remote {
 
 impl Fencing for Remote {
     fn known_epochs(&self) -> Epochs {
-        self.view.epochs.as_ref().map(Epochs::from).unwrap_or_default()
+        self.view.epochs.as_ref().map_or_default(Epochs::from)
     }
 
     fn epochs_of(_: Id, message: &Arc<Message>) -> Epochs {
-        message.epochs.as_deref().map(Epochs::from).unwrap_or_default()
+        message.epochs.as_deref().map_or_default(Epochs::from)
     }
 
     fn metadata(&self) -> Option<Assignment> {

@@ -415,7 +415,7 @@ mod tests {
         };
         let expected = view(1, &["alter-partition"]);
         let differences = |seen: ClusterView| expected.compare(&seen).differences;
-        assert!(differences(view(2, &["alter-partition", "fetch"])).is_empty());
+        assert_eq!(differences(view(2, &["alter-partition", "fetch"])), Vec::<String>::new());
         assert_eq!(differences(view(0, &["alter-partition"])), ["high watermark of 1 is 0, not 1"]);
         assert_eq!(differences(view(1, &["fetch"])).len(), 1);
     }

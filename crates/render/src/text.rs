@@ -83,8 +83,7 @@ impl Picture {
     /// The first violation and its remedies, without the run.
     #[doc(hidden)]
     pub fn text_without_the_run(&self) -> String {
-        let first =
-            self.violations.first().map(|it| self.in_words(it, usize::MAX)).unwrap_or_default();
+        let first = self.violations.first().map_or_default(|it| self.in_words(it, usize::MAX));
         first + self.remedies_in_words().strip_prefix('\n').unwrap_or_default()
     }
 

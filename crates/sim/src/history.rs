@@ -5,7 +5,7 @@
 
 use highwater_engine::panel::{self, LogEntry};
 use highwater_invariants::{Entry, KeyId, LeaderEpoch, Log, Table, ValueId, clone_in_place};
-use smallvec::{SmallVec, smallvec};
+use smallvec::SmallVec;
 use std::num::NonZeroU16;
 use std::ops::Deref;
 
@@ -50,7 +50,7 @@ impl<T> Deref for InLog<T> {
 /// Every entry ever written.
 #[derive(Debug)]
 pub struct History<T> {
-    entries: SmallVec<[InLog<T>; 16]>,
+    entries: SmallVec<InLog<T>, 16>,
 }
 
 clone_in_place!(History<T: Copy>: copied { entries } cloned {});
@@ -58,7 +58,9 @@ clone_in_place!(History<T: Copy>: copied { entries } cloned {});
 impl<T: Copy + PartialEq> History<T> {
     /// A history with only the start, which has this content.
     pub fn new(start: T) -> Self {
-        Self { entries: smallvec![InLog { before: EntryId::START, index: 0, content: start }] }
+        Self {
+            entries: SmallVec::from([InLog { before: EntryId::START, index: 0, content: start }]),
+        }
     }
 
     /// An entry with its content.
@@ -129,9 +131,9 @@ impl<T: Copy + PartialEq> History<T> {
     }
 
     /// The entries of `log` beyond `index`, in order.
-    pub fn beyond(&self, log: EntryId, index: Index) -> SmallVec<[EntryId; 16]> {
+    pub fn beyond(&self, log: EntryId, index: Index) -> SmallVec<EntryId, 16> {
         let beyond = self.backwards(log).take_while(|(_, entry)| entry.index > index);
-        let mut entries: SmallVec<_> = beyond.map(|(id, _)| id).collect();
+        let mut entries: SmallVec<_, _> = beyond.map(|(id, _)| id).collect();
         entries.reverse();
         entries
     }

@@ -175,7 +175,7 @@ impl<P: Copy, S, E> Hosts<P, S, E> {
 
 /// A value for each node of a group, indexed by node id.
 #[derive(Debug)]
-pub struct PerNode<T>(SmallVec<[T; 3]>);
+pub struct PerNode<T>(SmallVec<T, 3>);
 
 impl<T> PerNode<T> {
     /// Calls `new` for each of `nodes` nodes.

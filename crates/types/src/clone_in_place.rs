@@ -12,7 +12,7 @@ macro_rules! clone_in_place {
         $own.clear();
         // Most lists of a small state are empty.
         if !$other.is_empty() {
-            $own.extend_from_slice(&$other);
+            $own.extend($other.as_slice());
         }
     };
     (@field $own:expr, $other:expr, each) => {

@@ -264,7 +264,7 @@ fn selections_are_sets() {
 fn every_invariant_is_found_by_its_name() {
     for invariant in InvariantId::GENERAL {
         assert_eq!(InvariantId::from_name(invariant.name()), Some(invariant));
-        assert!(!invariant.statement().is_empty());
+        assert_ne!(invariant.statement(), "");
     }
     assert_eq!(InvariantId::from_name("no-such-invariant"), None);
 }

@@ -30,7 +30,7 @@ use crate::vocabulary::{
 };
 use highwater_types::Stamped;
 use highwater_types::canonical::{Canonical, Sink};
-use smallvec::{SmallVec, smallvec};
+use smallvec::SmallVec;
 use waiting::{WaitingWrite, WaitingWrites};
 
 /// Per key, accepted `ALL_ISR` writes and linearizable or lease reads are linearizable. `LEADER` writes, and writes
@@ -53,25 +53,13 @@ pub struct Linearizations {
 highwater_types::clone_in_place!(Linearizations: copied {} each { registers } cloned { waiting, submitted });
 
 /// The state of one key, without waiting writes.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 struct Register {
     /// The values that a read can return without another write; distinct, and never empty.
-    candidates: SmallVec<[Candidate; 2]>,
+    candidates: SmallVec<Candidate, 2>,
     /// Writes with unknown outcome that no read needs, by value. Their outcome will never be known, so writes with
     /// equal values are interchangeable.
-    indeterminate: SmallVec<[Indeterminate; 8]>,
-}
-
-impl Clone for Register {
-    /// Copies the lists as blocks; a derived `clone` would copy item by item.
-    #[inline]
-    fn clone(&self) -> Self {
-        let Self { candidates, indeterminate } = self;
-        Self {
-            candidates: SmallVec::from_slice(candidates),
-            indeterminate: SmallVec::from_slice(indeterminate),
-        }
-    }
+    indeterminate: SmallVec<Indeterminate, 8>,
 }
 
 /// A possible current value.
@@ -206,7 +194,7 @@ impl Linearizations {
 
 impl Default for Register {
     fn default() -> Self {
-        Self { candidates: smallvec![ABSENT], indeterminate: SmallVec::new() }
+        Self { candidates: SmallVec::from([ABSENT]), indeterminate: SmallVec::new() }
     }
 }
 
@@ -264,7 +252,7 @@ impl Canonical for Linearizations {
                 let before = self.waiting.submitted_before(KeyId(key as u16), one.since);
                 value << 32 | before as u64
             });
-            let mut words: SmallVec<[_; 2]> = words.collect();
+            let mut words: SmallVec<_, 2> = words.collect();
             words.sort_unstable();
             for word in words {
                 sink.word(word);

@@ -17,7 +17,7 @@ impl Identity for State {
 
 /// Numbers ids in order of first appearance, from 1; 0 means none.
 #[derive(Default)]
-struct Numbering(SmallVec<[u32; 16]>);
+struct Numbering(SmallVec<u32, 16>);
 
 impl Numbering {
     fn place(&mut self, number: u32) -> u16 {

@@ -84,9 +84,9 @@ state! {
         pub(super) history: History = History::new(Said::default()),
         pub(super) members: PerNode<Member> = PerNode::new(settings.nodes, Member::default),
         /// Writes of non-blocking clients that wait for a quorum.
-        pub(super) writes: SmallVec<[Ticket; 2]> as copied,
+        pub(super) writes: SmallVec<Ticket, 2> as copied,
         /// LINEARIZABLE reads that wait for a quorum, oldest first.
-        pub(super) reads: SmallVec<[WaitingRead; 2]> as copied,
+        pub(super) reads: SmallVec<WaitingRead, 2> as copied,
         /// Number of reads started, used as their ids.
         pub(super) reads_started: ReadContext,
         /// The highest value written so far, so that each write gets a new one.

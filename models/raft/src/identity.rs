@@ -5,19 +5,19 @@
 //! numbered in order of first appearance in the state, so neither their age nor discarded entries matter.
 
 use crate::prelude::*;
-use smallvec::{SmallVec, smallvec};
+use smallvec::SmallVec;
 
 /// Numbers entries in order of first appearance.
 struct Numbering<'h> {
     history: &'h History,
     /// By entry: its number from 1, or 0 before its first appearance. The start of all logs has number 1.
-    numbers: SmallVec<[u16; 48]>,
+    numbers: SmallVec<u16, 48>,
     named: u16,
 }
 
 impl<'h> Numbering<'h> {
     fn new(history: &'h History) -> Self {
-        let mut numbers = smallvec![0; history.entries()];
+        let mut numbers = smallvec::from_elem(0, history.entries());
         numbers[EntryId::START.place()] = 1;
         Self { history, numbers, named: 1 }
     }

@@ -15,7 +15,7 @@ pub struct Promises {
     /// The last write that a client knows, from an acknowledgement or a LINEARIZABLE read.
     pub seen: EntryId,
     /// The winners of elections, by term; only terms in which a node can still win.
-    pub elected: SmallVec<[(Term, NodeId); 4]>,
+    pub elected: SmallVec<(Term, NodeId), 4>,
     /// The guarantees that the last operation tested, by [`Promise`].
     pub news: News,
 }

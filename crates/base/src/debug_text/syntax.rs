@@ -129,7 +129,7 @@ pub(super) fn parts(text: &str) -> Vec<&str> {
 /// The key and the value of a field or of a map's entry, if the key is a word or a quoted text.
 pub fn entry(text: &str) -> Option<(&str, &str)> {
     let (end, _) = Layout::Compact.outermost(text).find(|it| ": ([{".contains(it.1))?;
-    Some((&text[..end], text[end..].strip_prefix(": ")?)).filter(|_| end > 0)
+    (end > 0).then_some((&text[..end], text[end..].strip_prefix(": ")?))
 }
 
 /// The name and the value of a field.

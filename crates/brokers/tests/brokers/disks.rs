@@ -32,7 +32,7 @@ fn folders_with_one_node_id_are_one_broker() {
 }
 
 fn clash(cluster: &Cluster) -> String {
-    Folder::clash(&cluster.read()).map(|clash| clash.to_string()).unwrap_or_default()
+    Folder::clash(&cluster.read()).map_or_default(|clash| clash.to_string())
 }
 
 #[track_caller]

@@ -144,7 +144,7 @@ pub(crate) fn with_usual_bounds(command: clap::Command, usual: &str) -> clap::Co
     let usual = if usual.is_empty() { "all" } else { usual };
     command.mut_subcommand("explore", |explore| {
         explore.mut_arg("operations", |operations| {
-            let help = operations.get_help().map(ToString::to_string).unwrap_or_default();
+            let help = operations.get_help().map_or_default(ToString::to_string);
             operations.help(format!("{help} [default: {usual}]"))
         })
     })

@@ -38,7 +38,7 @@ pub(crate) fn with_systems(command: clap::Command, lab: &Lab) -> clap::Command {
 /// Parses a time limit, which must be positive and finite.
 fn limit(text: &str) -> Result<Duration, String> {
     let limit = crate::lab::duration(text)?;
-    let allowed = Duration::from_millis(1)..=Duration::from_secs(24 * 60 * 60);
+    let allowed = Duration::from_millis(1)..=Duration::from_hours(24);
     allowed
         .contains(&limit)
         .then_some(limit)

@@ -3,7 +3,7 @@
 use highwater_base::stop;
 use std::time::{Duration, SystemTime};
 
-const DAY: Duration = Duration::from_secs(24 * 60 * 60);
+const DAY: Duration = Duration::from_hours(24);
 /// The last second of the year 9999, in seconds from 1970: the latest deadline.
 const LAST: Duration = Duration::from_secs(253_402_300_799);
 

@@ -38,7 +38,7 @@ pub(crate) fn grouped(command: Command) -> Command {
     {
         list += &format!("{style}{heading}:{style:#}\n");
         for one in members {
-            let about = one.get_about().map(ToString::to_string).unwrap_or_default();
+            let about = one.get_about().map_or_default(ToString::to_string);
             list += &format!("  {:width$}  {about}\n", one.get_name());
         }
         list += "\n";

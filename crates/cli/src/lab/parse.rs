@@ -134,7 +134,7 @@ mod tests {
 
     #[test]
     fn minutes_are_not_taken_for_months() {
-        assert_eq!(duration("1h 10m"), Ok(Duration::from_secs(4200)));
+        assert_eq!(duration("1h 10m"), Ok(Duration::from_mins(70)));
         let why = "M stands for months; type 10m for minutes";
         assert_eq!(duration("10M"), Err(why.to_owned()));
         assert!(duration("ten").is_err());

@@ -60,7 +60,7 @@ impl<M: Checked> Example<M> {
 
     /// A much shorter run that a long one leads to if any violation will do, and that the same rules prevent.
     pub(crate) fn shorter(&self, selection: Selection, proceed: &dyn Fn() -> bool) -> Option<Self> {
-        let scenario = Some(&self.finding.file.scenario).filter(|_| self.length() > EASY_MAX)?;
+        let scenario = (self.length() > EASY_MAX).then_some(&self.finding.file.scenario)?;
         let own =
             run(scenario, self.finding.file.usual()).failure_of(self.finding.property)?.clone();
         let judge = AnyViolation(selection, Failure { phase: Phase::Operations, ..own });

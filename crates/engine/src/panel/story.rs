@@ -411,7 +411,7 @@ impl Story {
 
     /// Takes the records since the last call.
     pub fn take_records(&mut self) -> Vec<Record> {
-        self.records.as_mut().map(std::mem::take).unwrap_or_default()
+        self.records.as_mut().map_or_default(std::mem::take)
     }
 
     /// The message that an event names by its index.

@@ -135,6 +135,6 @@ mod tests {
         assert_eq!(scheduler.schedule(Tick(1), 'c'), 2);
         assert_eq!(scheduler.take_due(Tick(1)).map(|due| due.event), Some('b'));
         assert_eq!(scheduler.take_due(Tick(1)).map(|due| due.event), Some('c'));
-        assert!(scheduler.waiting().is_empty());
+        assert_eq!(scheduler.waiting(), []);
     }
 }

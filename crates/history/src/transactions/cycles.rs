@@ -232,10 +232,7 @@ fn show(transactions: &Transactions, cycle: &[Edge], examples: &mut Examples<'_>
             let (from, to) = (name(hop.from), name(hop.to));
             let list = &transactions.lists.get(hop.list as usize);
             let (list, value) = list.map_or_else(Default::default, |list| {
-                (
-                    list.name.to_string(),
-                    list.values.get(hop.value as usize).map(shown).unwrap_or_default(),
-                )
+                (list.name.to_string(), list.values.get(hop.value as usize).map_or_default(shown))
             });
             match hop.why {
                 EdgeKind::Ww => {

@@ -41,7 +41,7 @@ impl Coverage {
 
 fn bits(all: u128) -> impl Iterator<Item = u128> {
     let rests = std::iter::successors(Some(all), |it| Some(it & it.wrapping_sub(1)));
-    rests.take_while(|&it| it != 0).map(|it| it & it.wrapping_neg())
+    rests.take_while(|&it| it != 0).map(u128::isolate_lowest_one)
 }
 
 /// For each item of coverage, some of the steps that seem to have it: the first, the second, the fourth, and so on.

@@ -15,7 +15,7 @@ pub(super) struct Inbox(u32);
 /// Messages, by their receivers.
 pub(super) type Outbox = PerHost<Inbox>;
 
-type Bits = SmallVec<[u64; 3]>;
+type Bits = SmallVec<u64, 3>;
 
 pub(super) struct Inboxes {
     /// No set ends with a word of zeros.

@@ -8,7 +8,7 @@ use smallvec::SmallVec;
 /// The values that may still be committed: written, and neither refused nor committed.
 #[derive(Debug, Default)]
 pub(super) struct Commits {
-    pending: SmallVec<[Value; 8]>,
+    pending: SmallVec<Value, 8>,
 }
 
 clone_in_place!(Commits: copied { pending } cloned {});
@@ -74,7 +74,7 @@ impl Commits {
 
     /// Adds this ghost state to a fingerprint, under the current symmetry renaming.
     pub(super) fn identify(&self, words: &mut Words) {
-        let mut pending: SmallVec<[_; 8]> = self.pending.iter().map(|it| it.renamed()).collect();
+        let mut pending: SmallVec<_, 8> = self.pending.iter().map(|it| it.renamed()).collect();
         pending.sort_unstable();
         words.word(pending.len() as u64);
         pending.iter().for_each(|value| words.word(value.index() as u64));

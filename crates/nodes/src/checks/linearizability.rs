@@ -253,7 +253,7 @@ impl Linearizability {
             let fields = [renamed as u16, write.began, write.last_began, write.finished];
             fields.into_iter().fold(0, |word, field| word << 16 | u64::from(field))
         });
-        let mut writes: SmallVec<[u64; 8]> = writes.collect();
+        let mut writes: SmallVec<u64, 8> = writes.collect();
         writes.sort_unstable();
         words.word(
             [writes.len(), self.reads.len(), self.longest.len(), self.committed]

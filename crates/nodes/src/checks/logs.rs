@@ -253,7 +253,7 @@ impl View for Logs {
 
     fn known_epoch(&self, node: NodeId) -> LeaderEpoch {
         if node == Id::CONTROLLER.into() {
-            return self.assignment.map(|it| it.epoch).unwrap_or_default();
+            return self.assignment.map_or_default(|it| it.epoch);
         }
         self.of(node).epoch
     }

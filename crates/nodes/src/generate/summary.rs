@@ -26,7 +26,7 @@ impl NodeSummary {
     #[inline]
     pub(crate) fn of(log: &LogView, is_down: bool) -> Self {
         let LogView { entries, epoch, leads, committed, .. } = log;
-        let last = entries.last().map(|it| it.leader_epoch()).unwrap_or_default();
+        let last = entries.last().map_or_default(|it| it.leader_epoch());
         Self {
             epoch: *epoch,
             leads: *leads,

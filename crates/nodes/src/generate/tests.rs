@@ -36,7 +36,7 @@ fn a_draw_follows_the_weights() {
 #[test]
 fn the_corpus_keeps_the_shortest_run_to_a_feature() {
     let mut corpus = Corpus::default();
-    assert!(continued(&mut corpus).is_empty());
+    assert_eq!(continued(&mut corpus), Vec::<u64>::new());
     for (sequence, steps) in [(1, 30), (2, 10), (3, 20), (4, 10)] {
         corpus.add(sequence, hit(Family::Message, 7, steps));
     }

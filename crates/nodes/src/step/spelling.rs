@@ -55,7 +55,7 @@ impl<N> Visits<Option<Id>, Bare> for ToJson<N> {
 
 impl<N> Visits<Option<Id>, Bare> for ToWords<N> {
     fn visit(&mut self, field: &'static str, peer: &Option<Id>) {
-        self.put(field, peer.map(|peer| format!(" {peer}")).unwrap_or_default());
+        self.put(field, peer.map_or_default(|peer| format!(" {peer}")));
     }
 }
 

@@ -215,7 +215,7 @@ impl Clients {
             };
             request << 8 | node.map_or(0xff, |node| node.renamed().index() as u64)
         });
-        let mut open: SmallVec<[u64; 8]> = open.collect();
+        let mut open: SmallVec<u64, 8> = open.collect();
         open.sort_unstable();
         open.into_iter().for_each(|word| words.word(word));
     }

@@ -29,7 +29,7 @@ pub(crate) struct Effects {
     /// The number of the message that the step has delivered.
     pub delivered: MessageId,
     /// The answers that have reached clients, each with the node that gave it.
-    pub answers: SmallVec<[(Id, Request, Answer); 1]>,
+    pub answers: SmallVec<(Id, Request, Answer), 1>,
     /// All answers, also those that no client awaits; recorded only if this is `Some`.
     pub given_answers: Option<Vec<(Request, Answer)>>,
     /// The messages that the step has sent; recorded only if this is `Some`.

@@ -106,7 +106,7 @@ impl World {
         if let Some(clocks) = &shared.clocks {
             clocks.hash(words);
         }
-        let mut ordered = SmallVec::<[_; 8]>::new();
+        let mut ordered = SmallVec::<_, 8>::new();
         for message in shared.wire.messages() {
             let link = link(message.from, message.to);
             let digest = shared.wire.content(message).digest(is_renamed);

@@ -29,7 +29,7 @@ impl Services {
     pub(crate) fn note(&mut self, node: Id, answer: &Answer) {
         if *answer == Answer::Done {
             let before = self.latest.replace(node);
-            let Service { turn, writes, .. } = before.map(|it| self.of(it)).unwrap_or_default();
+            let Service { turn, writes, .. } = before.map_or_default(|it| self.of(it));
             let turn = turn.saturating_add(u8::from(before != Some(node)));
             self.nodes[node.index()] = Service { serves: true, turn, writes: writes + 1 };
         } else {

@@ -18,7 +18,7 @@ pub(crate) struct Timer {
 /// The timers that are set, the oldest first.
 #[derive(Debug, Default)]
 pub(crate) struct Timers {
-    pub set: SmallVec<[Timer; 2]>,
+    pub set: SmallVec<Timer, 2>,
 }
 
 clone_in_place!(Timers: copied { set } cloned {});
@@ -47,7 +47,7 @@ impl Timers {
 /// Ignores the order in which they were set.
 impl Hash for Timers {
     fn hash<H: Hasher>(&self, hasher: &mut H) {
-        let mut timers: SmallVec<[_; 4]> = self.set.iter().map(|it| (it.name, it.ticks)).collect();
+        let mut timers: SmallVec<_, 4> = self.set.iter().map(|it| (it.name, it.ticks)).collect();
         timers.sort_unstable();
         timers.hash(hasher);
     }

@@ -190,7 +190,7 @@ impl Campaign<'_> {
     /// The nodes in the model's plans. With nodes, plans can be played on any replicated system.
     fn nodes(&self) -> Vec<String> {
         let nothing = Scenario::new(self.model.clone(), Vec::new());
-        self.registration.plan(&nothing).map(|plan| plan.nodes).unwrap_or_default()
+        self.registration.plan(&nothing).map_or_default(|plan| plan.nodes)
     }
 
     fn nothing_to_play(&self) -> DriverError {

@@ -21,7 +21,7 @@ struct Node {
     state: Partition,
     parent: Option<usize>,
     event: Option<(Failure, Replicas)>,
-    steps: SmallVec<[Step; 2]>,
+    steps: SmallVec<Step, 2>,
 }
 
 /// The order of nodes. A set of failures comes before all worse ones, and a run that needs no slow start before one that
@@ -62,7 +62,7 @@ struct Search<'s> {
     nodes: Vec<Node>,
     open: BTreeMap<Cost, VecDeque<Node>>,
     /// The sets with which each state was expanded. A worse one can lead to no smaller set.
-    expanded: HashMap<u128, SmallVec<[Failures; 1]>>,
+    expanded: HashMap<u128, SmallVec<Failures, 1>>,
     cut_sets: Vec<CutSet>,
 }
 

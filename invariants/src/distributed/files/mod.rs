@@ -151,13 +151,13 @@ pub(crate) struct Files {
     pub overview: Overview,
     pub records: Vec<Record>,
     /// The records with each epoch and offset. There should be one.
-    pub written: BTreeMap<(LeaderEpoch, Offset), SmallVec<[usize; 1]>>,
+    pub written: BTreeMap<(LeaderEpoch, Offset), SmallVec<usize, 1>>,
     /// The records of each write. There are several after a retry.
-    pub of_write: BTreeMap<WriteId, SmallVec<[usize; 1]>>,
+    pub of_write: BTreeMap<WriteId, SmallVec<usize, 1>>,
     /// Each append: its record, and the index of the append before it in that log. So an index stands for a log.
     pub appends: Vec<(usize, Option<usize>)>,
     /// Each time that a node took a record for committed, by offset.
-    pub claims: BTreeMap<Offset, SmallVec<[Claim; 1]>>,
+    pub claims: BTreeMap<Offset, SmallVec<Claim, 1>>,
     /// The greatest HW of any node, and the first line with it.
     pub high_watermark: Offset,
     pub highest: Option<(NodeId, Place)>,
@@ -223,7 +223,7 @@ pub(crate) struct Record {
     pub keepers: NodeSet,
     pub losers: NodeSet,
     /// The leaders that have advanced their HW over it.
-    pub commits: SmallVec<[LeaderAction; 1]>,
+    pub commits: SmallVec<LeaderAction, 1>,
 }
 
 /// A line of a node that believes that it leads.

@@ -112,7 +112,7 @@ fn an_accepted_write_takes_effect_before_its_answer() {
     // The first write was answered before the second was submitted, so the second one comes last.
     let steps = [Submit(0, 0, 1), Accept(0), Submit(1, 0, 2), Accept(1)];
     history(&[&steps[..], &[Read(0, Some(2))]].concat()).assert_holds();
-    assert!(!history(&[&steps[..], &[Read(0, Some(1))]].concat()).findings().violations.is_empty());
+    assert_ne!(history(&[&steps[..], &[Read(0, Some(1))]].concat()).findings().violations, []);
 }
 
 #[test]

@@ -35,7 +35,6 @@ impl Controller {
 
     /// Returns whether `node` was a member.
     pub(crate) fn leave_isr(&mut self, node: NodeId) -> bool {
-        // Rust 1.95 miscompiles `revision += u64::from(left)` here (rust-lang/rust#158206).
         if !self.isr.contains(node) {
             return false;
         }

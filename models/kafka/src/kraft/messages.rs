@@ -83,18 +83,18 @@ pub(super) enum Fetched {
 
 /// A set of messages, in order.
 #[derive(PartialEq, Eq, Hash, Debug, Default)]
-pub(super) struct Messages(SmallVec<[Message; 8]>);
+pub(super) struct Messages(SmallVec<Message, 8>);
 
 impl Clone for Messages {
     #[inline]
     fn clone(&self) -> Self {
-        Self(SmallVec::from_slice(&self.0))
+        Self(self.0.clone())
     }
 
     #[inline]
     fn clone_from(&mut self, other: &Self) {
         self.0.clear();
-        self.0.extend_from_slice(&other.0);
+        self.0.extend_from_slice_copy(&other.0);
     }
 }
 

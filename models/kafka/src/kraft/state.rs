@@ -7,7 +7,7 @@ use crate::kraft::messages::{Fetch, Messages};
 use crate::kraft::preset::Preset;
 use crate::kraft::records::{Partition, Record};
 use crate::kraft::settings::{KraftSettings, VALUES_MAX};
-use smallvec::{SmallVec, smallvec};
+use smallvec::SmallVec;
 
 /// No offset: nothing was written.
 pub(super) const NO_OFFSET: u8 = u8::MAX;
@@ -55,7 +55,7 @@ pub struct KraftState {
     pub(super) unfenced: Brokers,
     pub(super) registrations: [Registration; BROKERS_MAX],
     /// The controller's metadata log, never empty; the last record is the present state.
-    pub(super) metadata: SmallVec<[Partition; 14]>,
+    pub(super) metadata: SmallVec<Partition, 14>,
     pub(super) brokers: [Broker; BROKERS_MAX],
     /// Fetches in flight, by follower, then by leader.
     pub(super) fetches: [[Option<Fetch>; BROKERS_MAX]; BROKERS_MAX],
@@ -79,7 +79,7 @@ impl Clone for KraftState {
     /// Copies the lists as blocks; a derived `clone` would copy item by item.
     fn clone(&self) -> Self {
         let (messages, handled) = (self.messages.clone(), self.handled.clone());
-        Self { metadata: SmallVec::from_slice(&self.metadata), messages, handled, ..*self }
+        Self { metadata: self.metadata.clone(), messages, handled, ..*self }
     }
 }
 
@@ -106,7 +106,7 @@ impl KraftState {
                 broker_epoch: number(place),
                 incarnation: number(place),
             }),
-            metadata: smallvec![first],
+            metadata: SmallVec::from([first]),
             brokers: std::array::from_fn(|place| {
                 Broker::initial(BrokerId::at(place), &first, out_of_sync)
             }),

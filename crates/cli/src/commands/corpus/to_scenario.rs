@@ -88,7 +88,7 @@ impl ToScenario {
             None => verdict.is_clean().then_some(Expectation::Clean),
         };
         let scenario = ScenarioFile { expectation, ..ScenarioFile::new(input.clone()) };
-        let stem = file.file_stem().map(|stem| stem.to_string_lossy()).unwrap_or_default();
+        let stem = file.file_stem().map_or_default(|stem| stem.to_string_lossy());
         let written = save_beside(&self.out, &stem, ".json", scenario.to_json().as_bytes());
         let written = written.map_err(cannot_write)?;
         let clean = if self.shrink { " (violates nothing, so nothing to shrink)" } else { "" };

@@ -122,7 +122,7 @@ pub(super) fn answer(
 fn start(lab: &Lab, runs: &[Opened]) -> String {
     let models = lab.models.iter().map(|registered| {
         let scenario = walked::beginning(registered, &ModelArguments::default());
-        let scenario = scenario.map(|scenario| scenario.to_json()).unwrap_or_default();
+        let scenario = scenario.map_or_default(|scenario| scenario.to_json());
         json!({"name": registered.name(), "scenario": scenario})
     });
     json!({"models": models.collect::<Vec<_>>(), "runs": runs}).to_string()

@@ -52,7 +52,7 @@ impl Coverage {
                 .collect(),
             branches: facts.branches.iter().copied().zip(tally.branches).collect(),
             halted_sequences: Some(tally.halted),
-            not_applicable: limitations.reasons.as_ref().map(Named::read).unwrap_or_default(),
+            not_applicable: limitations.reasons.as_ref().map_or_default(Named::read),
             test_scope: limitations.scope.clone(),
             remedies: Named::default(),
             counters: counters(tally, model.run_facts().counted),

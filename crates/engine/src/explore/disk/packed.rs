@@ -21,7 +21,7 @@ pub(super) fn pack(fingerprints: &[Fingerprint], bits: u32) -> Vec<u8> {
         let pairs = fingerprints.iter().zip(fingerprints.iter().skip(1));
         pairs.map(|(one, next)| high(next) - high(one))
     };
-    let width = u64::BITS - distances().fold(0, |all, distance| all | distance).leading_zeros();
+    let width = distances().fold(0, |all, distance| all | distance).bit_width();
     let mut packed = vec![0; HEADER + bytes_of(fingerprints.len(), width)];
     packed[..8].copy_from_slice(&first.to_le_bytes());
     packed[8..12].copy_from_slice(&(fingerprints.len() as u32).to_le_bytes());

@@ -54,7 +54,7 @@ impl Shape {
     /// Bits of the largest remainder.
     pub(super) fn remainder_bits(&self) -> u32 {
         let of_a_part = (1_u64 << self.bits).div_ceil(self.size.parts);
-        u64::BITS - (of_a_part - 1).leading_zeros()
+        (of_a_part - 1).bit_width()
     }
 
     /// The home and the remainder of a fingerprint. Its first bit is the highest bit of `word`.
@@ -102,7 +102,7 @@ mod tests {
                 for _ in 0..200 {
                     let (one, other) = (random(&mut dice), random(&mut dice));
                     let (home, remainder) = shape.home(one);
-                    assert!(remainder >> shape.remainder_bits() == 0);
+                    assert_eq!(remainder >> shape.remainder_bits(), 0);
                     assert_eq!(shape.word(home, remainder), one);
                     assert_eq!(one < other, shape.home(one) < shape.home(other), "in order");
                 }

@@ -29,11 +29,11 @@ fn a_table_behaves_like_a_set() {
             let fingerprint = Fingerprint::from_words(high, low, bits);
             assert_eq!(table.lacking(&[fingerprint]).is_empty(), set.contains(&fingerprint));
             assert_eq!(table.insert(fingerprint), set.insert(fingerprint));
-            assert!(table.lacking(&[fingerprint]).is_empty());
+            assert_eq!(table.lacking(&[fingerprint]), []);
         }
         assert!(set.len() > 8_000, "{}", set.len());
         assert_eq!(table.len(), set.len());
-        assert!(table.lacking(&set.iter().copied().collect::<Vec<_>>()).is_empty());
+        assert_eq!(table.lacking(&set.iter().copied().collect::<Vec<_>>()), []);
         assert!(all(&table).into_iter().eq(set), "sorted");
     }
 }
@@ -112,7 +112,7 @@ fn the_first_of_equal_fingerprints_is_new_on_any_number_of_threads() {
         for one in known.iter().step_by(2) {
             table.mark(&[*one], &mut marks[one.part(PART_BITS)]);
         }
-        assert!(table.are_marked(&known, &marks).chunks_exact(2).all(|two| two == [true, false]));
+        assert!(table.are_marked(&known, &marks).chunks(2).all(|two| two == [true, false]));
         assert!(table.sorted_without(&marks).eq(known.into_iter().skip(1).step_by(2)));
     }
 }

@@ -50,7 +50,7 @@ pub(super) struct Effect {
     /// The untracked messages of these invisible steps.
     sent: OutboxId,
     /// A transition for each look.
-    pub examples: SmallVec<[TransitionId; 2]>,
+    pub examples: SmallVec<TransitionId, 2>,
 }
 
 /// In each key, the `bool` tells whether disks count as synced.
@@ -61,7 +61,7 @@ pub(super) struct Closures {
     shortcuts: HashMap<(NodeSetId, bool), Vec<(Inbox, NodeSetId)>>,
     effects: HashMap<(NodeSetId, Cause, bool), Effect>,
     /// The inputs of each [`Cause::Event`].
-    offers: HashMap<(NodeStateId, Cause), SmallVec<[InputId; 4]>>,
+    offers: HashMap<(NodeStateId, Cause), SmallVec<InputId, 4>>,
     places: Places,
 }
 
@@ -158,7 +158,7 @@ impl Closures {
                     choices.iter().for_each(|it| steps.push((index, it)));
                     continue;
                 }
-                Cause::Timeouts => SmallVec::from_slice(&table.rows[state].timeouts),
+                Cause::Timeouts => table.rows[state].timeouts.clone(),
                 Cause::Event { class, requests } => {
                     let find = || table.offers(state, Class(class.into()), requests).into();
                     self.offers.entry((state, cause)).or_insert_with(find).clone()
@@ -227,7 +227,7 @@ impl Closures {
         let mut queue: VecDeque<_> = (0..members.len()).collect();
         // For each member in the queue, the causes that it waits for.
         let mut waiting = vec![Some(untried); members.len()];
-        let mut needed = SmallVec::<[InputId; 16]>::new();
+        let mut needed = SmallVec::<InputId, 16>::new();
         let mut steps = Vec::new();
         while let Some(index) = queue.pop_front() {
             let causes = waiting[index].take().expect("it is in the queue");
@@ -270,7 +270,7 @@ impl Closures {
 struct Draft {
     effect: Effect,
     /// The look of each example.
-    looks: SmallVec<[Look; 4]>,
+    looks: SmallVec<Look, 4>,
     /// Most members send the same, which saves their union.
     last_sent: OutboxId,
 }

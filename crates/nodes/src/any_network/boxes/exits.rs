@@ -19,7 +19,7 @@ pub(super) struct Exit {
     /// If they are visible, and deliver a tracked message of another node: the index of that node, and the message.
     pub tracked: Option<(u8, InputId)>,
     set: NodeSetId,
-    causes: SmallVec<[Cause; 2]>,
+    causes: SmallVec<Cause, 2>,
     /// With unsynced and with synced disks, once it is known.
     outcomes: [Option<Outcome>; 2],
 }
@@ -46,7 +46,7 @@ pub(super) enum Inputs {
 struct Identity {
     set: NodeSetId,
     look: Look,
-    causes: SmallVec<[Cause; 2]>,
+    causes: SmallVec<Cause, 2>,
 }
 
 #[derive(Default)]
@@ -87,7 +87,7 @@ impl Exits {
                 if let Some((_, exit)) = alike {
                     exit.causes.push(cause);
                 } else {
-                    let causes = SmallVec::from_slice(&[cause]);
+                    let causes = SmallVec::from([cause]);
                     exits.push((look, Exit { example, tracked, set, causes, outcomes: [None; 2] }));
                 }
             }

@@ -124,7 +124,7 @@ impl Boxes {
         let events = space.events(current.monitor, &current.used, self.sets.summaries[set].is_up);
         let events =
             events.map(|(class, requests)| Cause::Event { class: class.0 as u8, requests });
-        let mut all: SmallVec<[_; 8]> = events.map(Inputs::Event).collect();
+        let mut all: SmallVec<_, 8> = events.map(Inputs::Event).collect();
         all.push(Inputs::Network(self.inbox(&mut space.table, &current.sides, host_index)));
         for inputs in all {
             let parts = (&mut space.table, &mut self.sets, &mut self.closures);

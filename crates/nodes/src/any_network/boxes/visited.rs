@@ -21,7 +21,7 @@ pub(super) struct StateBox {
     pub monitor: MonitorId,
     pub used: Used,
     /// By the indices of the hosts.
-    pub sides: SmallVec<[Side; 6]>,
+    pub sides: SmallVec<Side, 6>,
 }
 
 /// The box and the exit that have led to a box; `None` for an initial one.
@@ -42,7 +42,7 @@ impl Visited {
         StateBox {
             monitor: self.all.entries[number].monitor,
             used: *self.all.used(number),
-            sides: SmallVec::from_slice(self.all.sides(number)),
+            sides: SmallVec::from(self.all.sides(number)),
         }
     }
 

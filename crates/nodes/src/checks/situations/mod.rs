@@ -175,7 +175,7 @@ impl Situations {
             Situation::MinutePasses,
             world.shared.clocks.as_ref().is_some_and(|it| it.elapsed_ticks() >= 60_000),
         );
-        let before = step.node().map(|node| self.summaries.of(node)).unwrap_or_default();
+        let before = step.node().map_or_default(|node| self.summaries.of(node));
         match *step {
             Step::Deliver { from, to, .. } => {
                 let MessageId(number) = effects.delivered;

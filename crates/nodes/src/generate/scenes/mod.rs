@@ -265,9 +265,9 @@ impl<'m> Scenes<'m> {
     }
 
     /// The nodes that consider themselves leaders, by ascending epoch.
-    fn leaders(&self, summaries: &Summaries) -> SmallVec<[Id; MAX_NODES]> {
+    fn leaders(&self, summaries: &Summaries) -> SmallVec<Id, MAX_NODES> {
         let nodes = Id::all(self.simulator.nodes);
-        let mut leaders: SmallVec<_> = nodes.filter(|&node| summaries.of(node).leads).collect();
+        let mut leaders: SmallVec<_, _> = nodes.filter(|&node| summaries.of(node).leads).collect();
         leaders.sort_unstable_by_key(|&node| (summaries.of(node).epoch, node));
         leaders
     }

@@ -72,7 +72,7 @@ impl Scenes<'_> {
                 None
             }
             Move::LongTimer(node) => {
-                let weights: SmallVec<[_; 8]> = self
+                let weights: SmallVec<_, 8> = self
                     .timers(world, node)
                     .map(|ticks| ticks.map_or(0, |it| 1 + it.min(1000).pow(2)))
                     .collect();
@@ -233,7 +233,7 @@ impl Scenes<'_> {
         let Self { simulator, side, first_fresh, late, holds, rng, .. } = self;
         let wire = &world.shared.wire;
         let is_late = |it: &InFlight| it.id < *first_fresh || late.contains(&it.id);
-        let mut ready = SmallVec::<[_; 16]>::new();
+        let mut ready = SmallVec::<_, 16>::new();
         for it in wire.messages() {
             let is_within = || side.contains(&it.from) && side.contains(&it.to);
             if it.id >= *first_fresh

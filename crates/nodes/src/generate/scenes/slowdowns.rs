@@ -96,7 +96,7 @@ impl Scenes<'_> {
     pub(super) fn timer_of_slow_node(&mut self, world: &World) -> Option<Step> {
         let node = self.slowdown.node?;
         let timers = self.timers(world, node).enumerate();
-        let ready: SmallVec<[_; 8]> = timers.filter_map(|(it, ticks)| ticks.map(|_| it)).collect();
+        let ready: SmallVec<_, 8> = timers.filter_map(|(it, ticks)| ticks.map(|_| it)).collect();
         let timer = if self.rng.chance(1, 2) { ready.last() } else { pick(&mut self.rng, &ready) };
         match timer {
             Some(&index) => Some(world.timeout(&self.simulator, node, index)),

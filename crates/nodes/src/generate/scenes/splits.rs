@@ -144,7 +144,7 @@ impl Scenes<'_> {
     /// A fault that stops a node, among those of the model.
     pub(super) fn any_stop(&mut self) -> Kind {
         let stops = step::all_kinds().filter(|&it| step::is_fault(it, Attribute::Stops));
-        let mut stops: SmallVec<[_; 8]> = stops.filter(|&it| self.simulator.declares(it)).collect();
+        let mut stops: SmallVec<_, 8> = stops.filter(|&it| self.simulator.declares(it)).collect();
         stops.sort_unstable_by_key(|&it| (step::class_of(it).0, it.0));
         pick(&mut self.rng, &stops).copied().unwrap_or(step::CRASH)
     }

@@ -253,7 +253,7 @@ impl Scenes<'_> {
     fn release(&mut self, is_meant: impl Fn([Id; 2]) -> bool) {
         let held = &mut self.stragglers.held;
         let ripe = (0..held.len()).filter(|&it| held[it].changes == 0 && is_meant(held[it].link));
-        if let Some(&index) = pick(&mut self.rng, &ripe.collect::<SmallVec<[_; 8]>>()) {
+        if let Some(&index) = pick(&mut self.rng, &ripe.collect::<SmallVec<_, 8>>()) {
             self.moves.push_back(Move::Late(held.swap_remove(index).id));
         }
     }

@@ -95,7 +95,7 @@ impl Replicas {
 
     /// Those that are not in the leader's ISR, if there is one. Learners need not be.
     pub(crate) fn outside_isr(&self) -> Set<Id> {
-        let isr = self.leader().map(|(_, log)| log.in_sync()).unwrap_or_default();
+        let isr = self.leader().map_or_default(|(_, log)| log.in_sync());
         let outside =
             self.0.iter().map(|it| it.0).filter(|it| !isr.is_empty() && !isr.contains(it));
         let outside: Set<Id> = outside.collect();

@@ -82,7 +82,7 @@ impl<'s> Journal<'s> {
         let decided =
             is_controller.then(|| (world.assignment(*simulator), world.electable(*simulator)));
         let log = node.filter(|_| !is_controller).and_then(|it| world.log(*simulator, it));
-        let it = log.map(|log| NodeSummary::of(&log, false)).unwrap_or_default();
+        let it = log.map_or_default(|log| NodeSummary::of(&log, false));
         ((decided, it.epoch, it.leads, it.isr, it.voters), (it.entries, it.last, it.committed))
     }
 }

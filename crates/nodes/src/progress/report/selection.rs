@@ -151,7 +151,7 @@ fn is_irrelevant(journal: &Journal<'_>, entry: &Entry) -> bool {
 /// For each node, the first one that ends in the same role and with the same log.
 fn alike(journal: &Journal<'_>, suspects: &[Id]) -> BTreeMap<Id, Id> {
     let Journal { simulator, world, .. } = journal;
-    let isr = world.leader(*simulator).map(|(_, log)| log.in_sync()).unwrap_or_default();
+    let isr = world.leader(*simulator).map_or_default(|(_, log)| log.in_sync());
     let look = |node: Id| {
         let it = (node != Id::CONTROLLER).then(|| NodeSummary::of_node(*simulator, world, node))?;
         let wire = &world.shared.wire;

@@ -58,7 +58,7 @@ pub(super) fn nodes(
     stall: Option<Stall>,
 ) -> Vec<Id> {
     let Journal { simulator, world, .. } = journal;
-    let out = stall.map(Stall::faulty_nodes).unwrap_or_default() | world.shared.down;
+    let out = stall.map_or_default(Stall::faulty_nodes) | world.shared.down;
     let replicas = Replicas::of(*simulator, world).without(out);
     let leader = replicas.leader();
     let behind = (stall.and_then(Stall::node))

@@ -36,7 +36,7 @@ impl<T: Copy + PartialEq + Default> Series<T> {
 
     pub(super) fn after(&self, steps: usize) -> T {
         let last = self.0.iter().rfind(|(since, _)| since.steps <= steps);
-        last.map(|&(_, value)| value).unwrap_or_default()
+        last.map_or_default(|&(_, value)| value)
     }
 
     /// The moment from which a condition holds to the end, if it holds there.
