@@ -41,12 +41,7 @@ jobs:
           rustc --version
           echo "RUSTC_KEY=$(rustc --version | git hash-object --stdin | cut -c 1-16)" >> "$GITHUB_ENV"
 
-      - uses: actions/setup-python@v6
-        if: matrix.job == 'tests'
-        with:
-          python-version: |
-            3.15
-            3.11
+      - uses: ./.github/actions/toolchains
 
       - uses: actions/cache@v5
         with:

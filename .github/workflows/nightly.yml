@@ -41,6 +41,8 @@ jobs:
           # A prefix: without `run`, that of `isr` would also match `isr-distributed`.
           restore-keys: fuzz-corpus-${{ matrix.name }}-run-
 
+      - uses: ./.github/actions/toolchains
+
       - run: bash .ci/night ${{ matrix.job }}
         env:
           DURATION: ${{ matrix.for }}

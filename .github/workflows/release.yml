@@ -40,6 +40,8 @@ jobs:
           rustup toolchain install stable --profile minimal --target "$TARGET"
           rustup default stable
 
+      - uses: ./.github/actions/toolchains
+
       - name: Build, try and pack it
         run: bash .ci/package "$TARGET" packages
 

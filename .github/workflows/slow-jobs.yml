@@ -49,4 +49,6 @@ jobs:
     steps:
       - uses: actions/checkout@v7
 
+      - uses: ./.github/actions/toolchains
+
       - run: bash .ci/run ${{ matrix.job }}

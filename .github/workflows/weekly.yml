@@ -50,7 +50,6 @@ jobs:
           - run fuzz
           - run guides
           - run kafka
-          - run msrv
           - run older-kafka
           - run package
           - run real-code
@@ -86,6 +85,8 @@ jobs:
           path: fuzz/corpus
           key: fuzz-corpus-parsers-${{ github.run_id }}
           restore-keys: fuzz-corpus-parsers-
+
+      - uses: ./.github/actions/toolchains
 
       - run: bash .ci/${{ matrix.job }}
         env:

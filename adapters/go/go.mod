@@ -1,3 +1,3 @@
 module highwater
 
-go 1.24
+go 1.27

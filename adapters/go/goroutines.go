@@ -17,16 +17,14 @@ type goroutineWatch struct {
 }
 
 // census changes when a goroutine starts or ends, unless the caller is alone.
-// Before Go 1.26 it lacks created, so an exempt goroutine that ends can hide a new one until the next change.
 type census struct{ alive, created uint64 }
 
 func takeCensus() census {
 	c := census{alive: uint64(runtime.NumGoroutine())}
 	if c.alive > 1 {
 		sample := []metrics.Sample{{Name: "/sched/goroutines-created:goroutines"}}
-		if metrics.Read(sample); sample[0].Value.Kind() == metrics.KindUint64 {
-			c.created = sample[0].Value.Uint64()
-		}
+		metrics.Read(sample)
+		c.created = sample[0].Value.Uint64()
 	}
 	return c
 }

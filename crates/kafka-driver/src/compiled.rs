@@ -110,7 +110,7 @@ fn compile(
 ) -> Result<(), Error> {
     let mut javac = Command::new(&jdk.javac);
     javac.args(["-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC", "-J-XX:-UsePerfData"]);
-    javac.args(["--release", "17", "-proc:none", "-nowarn", "-encoding", "UTF-8", "-cp"]);
+    javac.args(["--release", "25", "-nowarn", "-cp"]);
     javac.arg(class_path(jars.iter().map(|jar| jar.as_os_str()))).arg("-d").arg(classes);
     for (name, source) in program {
         let file = sources.join(name);

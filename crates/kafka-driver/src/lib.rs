@@ -47,16 +47,16 @@ pub enum Error {
         other: String,
     },
     /// No Java was found.
-    #[error("no Java found in JAVA_HOME or PATH: Kafka needs a JDK, version 17 or later")]
+    #[error("no Java found in JAVA_HOME or PATH: Kafka needs a JDK, version 25 or later")]
     NoJava,
     /// The Java runtime has no compiler.
-    #[error("{} has no javac beside it: install a JDK, version 17 or later, or name one in JAVA_HOME", java.display())]
+    #[error("{} has no javac beside it: install a JDK, version 25 or later, or name one in JAVA_HOME", java.display())]
     OnlyRuntime {
         /// The program `java` that was found.
         java: PathBuf,
     },
     /// The driver does not compile against this Kafka.
-    #[error("{} cannot compile the driver against {}. It needs a JDK 17 or later, and Kafka 3.4 or later:\n{output}", javac.display(), kafka.display())]
+    #[error("{} cannot compile the driver against {}. It needs a JDK 25 or later, and Kafka 3.4 or later:\n{output}", javac.display(), kafka.display())]
     Compiler {
         /// The compiler.
         javac: PathBuf,

@@ -48,7 +48,7 @@ pub fn nodes(kafka: &Path, folder: &Path) -> Result<Command, String> {
     command(kafka, folder).map_err(|error| match error {
         Error::Compiler { output, .. } => format!(
             "{}: the nodes do not compile against this Kafka. They use its internal classes as of 4.0 to 4.4, and \
-             need a JDK 17 or later:\n{}",
+             need a JDK 25 or later:\n{}",
             kafka.display(),
             output.lines().take(6).collect::<Vec<_>>().join("\n")
         ),

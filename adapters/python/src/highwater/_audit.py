@@ -48,7 +48,7 @@ class Audited:
         self.shared.audit()
         if reach.missed:
             # No new instance may inherit a change.
-            self.shared.take_out(has_threads=False)
+            self.shared.take_out()
             self.begin_journal(request)
             reply = self.repeat_journal(*reach.missed) or self.attempt(request)
         self.journal.clear()

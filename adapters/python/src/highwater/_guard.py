@@ -9,7 +9,7 @@ import threading
 from collections.abc import Callable, Iterable
 from importlib.machinery import SourceFileLoader
 from types import FrameType, ModuleType
-from typing import Any, TypeVar
+from typing import Any
 
 from ._background import Background
 from ._clock import Reading, clocks
@@ -17,7 +17,6 @@ from ._code import Code, definition
 from ._process import Process
 from ._shared import Shared
 
-T = TypeVar("T")
 
 
 class Guard:
@@ -54,7 +53,7 @@ class Guard:
         # An idle worker of a pool takes the jobs of steps.
         self.outsiders.update(it.ident for it in new if not it.name.startswith("ThreadPool"))
 
-    def run(self, process: Process, step: Callable[[], T]) -> T:
+    def run[T](self, process: Process, step: Callable[[], T]) -> T:
         """Takes a step in a node's process."""
         self.shared.put_in(process.changes)
         self.process = process
@@ -62,7 +61,7 @@ class Guard:
             return step()
         finally:
             self.process = None
-            process.changes = changes = self.shared.take_out(bool(self.background.begun))
+            process.changes = changes = self.shared.take_out()
             if changes:
                 known = len(self.changed)
                 for cell, change in changes.items():
@@ -96,7 +95,7 @@ class Guard:
         def exec_module(loader: SourceFileLoader, module: ModuleType) -> None:
             process = self.process if self.is_in_step() else None
             if process:
-                changes, self.process = self.shared.take_out(bool(self.background.begun)), None
+                changes, self.process = self.shared.take_out(), None
                 # After the import, a missed change would pass for the original content.
                 self.shared.audit()
                 threads = threading.enumerate()

@@ -3,7 +3,7 @@
 from collections.abc import Callable, Iterable, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
-from typing import Any, ClassVar, Generic, NoReturn, TypeVar, cast
+from typing import Any, ClassVar, NoReturn, cast
 
 from ._declarations import Action, UsageError
 from ._encoding import encode, order
@@ -12,7 +12,6 @@ from ._fencing import Fencing, carried_to
 from ._numbers import EPOCH, NODE, READ, TICKS, VALUE, VALUE_OR_NONE, Form, Range, numbers_of_epochs
 from ._text import message_texts
 
-T = TypeVar("T")
 
 CONTROLLER = 0
 """The controller's number. Replicas count from 1."""
@@ -87,7 +86,7 @@ Roles = tuple[type["Node"] | None, type["Node"]]
 """The classes of the controller and of the replicas."""
 
 
-class Given(Generic[T]):
+class Given[T]:
     """A property of every node. Assigning to it is a wrong use, not a bug of the protocol."""
 
     def __init__(self, getter: Callable[[Any], T]) -> None:
@@ -311,7 +310,7 @@ class Node:
         self._highwater.effects.append("stop")
         raise Stopped
 
-    def choose(self, options: Iterable[T]) -> T:
+    def choose[T](self, options: Iterable[T]) -> T:
         """One of `options`; Highwater tries each. A step may have up to 256 outcomes."""
         if not self.chooses:
             raise UsageError(f"`choose` needs `chooses = True` in class {type(self).__name__}")

@@ -13,6 +13,7 @@ import weakref
 from collections import defaultdict
 from collections.abc import Container, Iterable
 from itertools import chain, pairwise
+from sys import monitoring
 from threading import get_ident
 from types import BuiltinFunctionType, CodeType, FrameType, FunctionType, ModuleType
 from typing import Any
@@ -30,10 +31,9 @@ from ._reflection import (
     is_standard_lookup,
 )
 
-ATTRIBUTES = frozenset({"LOAD_ATTR", "LOAD_METHOD", "STORE_ATTR", "DELETE_ATTR"})
+ATTRIBUTES = frozenset({"LOAD_ATTR", "STORE_ATTR", "DELETE_ATTR"})
 TOOL = 4
 """A number of `sys.monitoring` that Python has assigned to no kind of tool."""
-monitoring: Any = getattr(sys, "monitoring", None)
 
 
 class Reach:
@@ -50,7 +50,6 @@ class Reach:
         self.is_everything = False
         self.missed: tuple[str, str] | None = None
         """The file and name of the first variable that has changed before it was reached."""
-        self.tracer: Any = None
         self.begin(cells)
         self.add_registered()
 
@@ -76,8 +75,7 @@ class Reach:
             self.add_code(code, namespace)
         # What ran during an import was not known to be the user's.
         self.calls.clear()
-        if monitoring:
-            monitoring.restart_events()
+        monitoring.restart_events()
 
     def add_registered(self) -> None:
         """Adds the values that libraries hold, such as handlers of logging."""
@@ -96,41 +94,27 @@ class Reach:
         """Follows the calls from now on, except for those of these threads."""
         calls, called = self.calls, self.called
 
-        def trace(frame: FrameType, event: str, argument: object) -> None:
-            if id(frame.f_code) not in calls:
-                called(frame)
-
         def monitor(code: CodeType, offset: int) -> object:
             if get_ident() in outsiders:
                 return None
             called(sys._getframe(1))
             return monitoring.DISABLE if id(code) in calls else None
 
-        if monitoring and monitoring.get_tool(TOOL) is None:
+        if monitoring.get_tool(TOOL) is None:
             monitoring.use_tool_id(TOOL, "highwater")
             events = monitoring.events
             for event in events.PY_START, events.PY_RESUME:
                 monitoring.register_callback(TOOL, event, monitor)
             monitoring.set_events(TOOL, events.PY_START | events.PY_RESUME)
-        elif sys.gettrace() is None:
-            self.tracer = trace
-            sys.settrace(trace)
         else:
             self.is_everything = True
 
     def stop_listening(self) -> None:
         self.is_everything = True
-        if self.tracer and sys.gettrace() is self.tracer:
-            sys.settrace(None)
-        if monitoring and monitoring.get_tool(TOOL) == "highwater":
+        if monitoring.get_tool(TOOL) == "highwater":
             monitoring.set_events(TOOL, 0)
 
-    def end_step(self, has_threads: bool) -> None:
-        # A tracer sees one thread, and a debugger replaces it.
-        if self.tracer and (has_threads or sys.gettrace() is not self.tracer):
-            self.reach_everything()
-        if self.is_everything and self.tracer and sys.gettrace() is self.tracer:
-            sys.settrace(None)
+    def end_step(self) -> None:
         if len(RESOLVED) > self.resolved:
             self.add(RESOLVED[self.resolved :])
             self.resolved = len(RESOLVED)

@@ -231,10 +231,10 @@ class Shared:
         for cell, change in changes.items():
             cell.apply(change)
 
-    def take_out(self, has_threads: bool) -> Changes:
+    def take_out(self) -> Changes:
         """Restores the original content of all values, and returns their changes."""
         if self.reach:
-            self.reach.end_step(has_threads)
+            self.reach.end_step()
         is_steady = self.compared == len(self.reached()) and self.is_steady()
         changes = {}
         for cell in self.changing if is_steady else self.suspects():
