@@ -94,14 +94,13 @@ final class BrokerChecks {
         boolean mayAsk =
                 !partition.partitionState().isInflight() && broker.link.pending().isEmpty();
         if (step.name.equals(BrokerNode.LAG) && !broker.settings.hasLoad() && mayAsk) {
-            inputs.followers.forEach(
-                    (id, offset) ->
-                            step.check(
-                                    "leader-progress",
-                                    offset == end || !isr.contains(id),
-                                    () ->
-                                            "node-%d has lagged for replica.lag.time.max.ms, but %s keeps it in the ISR"
-                                                    .formatted(id, name())));
+            inputs.followers.forEach((id, offset) ->
+                    step.check(
+                            "leader-progress",
+                            offset == end || !isr.contains(id),
+                            () ->
+                                    "node-%d has lagged for replica.lag.time.max.ms, but %s keeps it in the ISR"
+                                            .formatted(id, name())));
         }
     }
 

@@ -194,10 +194,8 @@ final class Disk {
         content.set("files", checkpoints);
         var unsynced = new ArrayList<String>();
         checkpoints.fieldNames().forEachRemaining(unsynced::add);
-        unsynced.removeIf(
-                it ->
-                        !broker.directory.isUnsynced(it)
-                                || broker.settings.keepsUnsynced(broker.id()));
+        unsynced.removeIf(it ->
+                !broker.directory.isUnsynced(it) || broker.settings.keepsUnsynced(broker.id()));
         if (save(CHECKPOINTS, zeroed(content, unsynced))) {
             broker.step.effect("sync").put("file", CHECKPOINTS);
         }

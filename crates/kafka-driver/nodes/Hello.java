@@ -101,7 +101,8 @@ final class Hello {
                {"name": "elect-unfenced", "off": true,
                 "help": "Not in Kafka 4.0: a fenced last known leader is not elected (KAFKA-19522)."},
                {"name": "ordered-registration", "workaround": true,
-                "help": "Assumed: a registration does not arrive after that of the broker's next process."}]}""";
+                "help": "Assumed: a registration does not arrive after that of the broker's next process."}]}\
+            """;
 
     private Hello() {}
 

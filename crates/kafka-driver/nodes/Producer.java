@@ -123,18 +123,16 @@ final class Producer {
                     } else if (response.error == Errors.NONE) {
                         unanswered.remove(value);
                         step.effects.addObject().put("acknowledge", value);
-                        broker.afterSaving.add(
-                                () ->
-                                        step.check(
-                                                "record-offsets",
-                                                broker.disk.entries.valueAt(response.baseOffset)
-                                                        == value,
-                                                () ->
-                                                        "v"
-                                                                + value
-                                                                + " is acknowledged at offset "
-                                                                + response.baseOffset
-                                                                + ", but is not there"));
+                        broker.afterSaving.add(() ->
+                                step.check(
+                                        "record-offsets",
+                                        broker.disk.entries.valueAt(response.baseOffset) == value,
+                                        () ->
+                                                "v"
+                                                        + value
+                                                        + " is acknowledged at offset "
+                                                        + response.baseOffset
+                                                        + ", but is not there"));
                     } else if (first != null && broker.settings.hasLoad()) {
                         // Only the first answer counts, so other runs wait for a retry's.
                         step.effects.addObject().put("fail_write", value);

@@ -56,11 +56,10 @@ final class Reader {
             toldIn = broker.partition().getLeaderEpoch();
             broker.settings.ids().stream()
                     .filter(id -> id != broker.id())
-                    .forEach(
-                            id ->
-                                    step.send(id, TOLD, "latest offset " + told, "" + toldIn)
-                                            .put("offset", told)
-                                            .put("epoch", toldIn));
+                    .forEach(id ->
+                            step.send(id, TOLD, "latest offset " + told, "" + toldIn)
+                                    .put("offset", told)
+                                    .put("epoch", toldIn));
         }
     }
 

@@ -154,7 +154,7 @@ class Count:
         # Only its text shows the position without changing it.
         self.value, self.step = (*literal_eval(f"[{repr(real)[6:-1]}]"), 1)[:2]
 
-    def __iter__(self) -> "Count":
+    def __iter__(self) -> Count:
         return self
 
     def __next__(self) -> Any:

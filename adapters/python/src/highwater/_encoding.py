@@ -53,7 +53,7 @@ def name_of(item: Any) -> str:
         name = f"{item.__module__}:{item.__qualname__}".removeprefix("__main__:")
         if resolve(name) is item:
             return name
-    except (AttributeError, ImportError, ValueError):
+    except AttributeError, ImportError, ValueError:
         pass
     raise EncodingError(f"{getattr(item, '__qualname__', item)} cannot be imported by its name")
 

@@ -18,7 +18,6 @@ from ._process import Process
 from ._shared import Shared
 
 
-
 class Guard:
     """Owns the hooks into Python, so a program has only one."""
 

@@ -12,7 +12,6 @@ from ._fencing import Fencing, carried_to
 from ._numbers import EPOCH, NODE, READ, TICKS, VALUE, VALUE_OR_NONE, Form, Range, numbers_of_epochs
 from ._text import message_texts
 
-
 CONTROLLER = 0
 """The controller's number. Replicas count from 1."""
 
@@ -59,7 +58,7 @@ class Step:
     """The input and the effects of one step."""
 
     def __init__(
-        self, request: dict[str, Any], config: Any, has_clock: bool, roles: "Roles"
+        self, request: dict[str, Any], config: Any, has_clock: bool, roles: Roles
     ) -> None:
         self.request, self.config, self.has_clock, self.roles = request, config, has_clock, roles
         self.effects: list[Any] = []

@@ -170,6 +170,6 @@ def are_plain(entries: list[Any]) -> bool:
                 return False
             if value is not None and (type(value) is not int or not 0 < value <= value_max):
                 return False
-    except (TypeError, ValueError):
+    except TypeError, ValueError:
         return False
     return True

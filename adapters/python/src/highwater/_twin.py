@@ -38,7 +38,7 @@ class Instance:
     node: Node
     process: Process
     steps: list[Json] = field(default_factory=list)
-    twin: "Instance | None" = None
+    twin: Instance | None = None
 
 
 def conduct(reply: Json) -> object:
