@@ -57,9 +57,7 @@ class Stopped(BaseException):
 class Step:
     """The input and the effects of one step."""
 
-    def __init__(
-        self, request: dict[str, Any], config: Any, has_clock: bool, roles: Roles
-    ) -> None:
+    def __init__(self, request: dict[str, Any], config: Any, has_clock: bool, roles: Roles) -> None:
         self.request, self.config, self.has_clock, self.roles = request, config, has_clock, roles
         self.effects: list[Any] = []
         self.choice: int = request.get("choice", 0)
