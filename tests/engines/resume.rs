@@ -159,6 +159,9 @@ fn folders_of_early_builds_open() {
             if let Some((_, rules)) = LACKING_RULES.iter().find(|it| exploration.ends_with(it.0)) {
                 released["rules"] =
                     format!("isr:distributed without {}", rules.replace(' ', " without ")).into();
+                // This estimate comes from the hashes of the states, which each release computes anew.
+                released["collision_probability"]["actual"] =
+                    resumed["collision_probability"]["actual"].clone();
             }
             for (field, value) in &released {
                 assert_eq!(&resumed[field], value, "{command}: {field}");

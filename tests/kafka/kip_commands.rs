@@ -45,10 +45,10 @@ fn lists_have_the_operations_of_the_specification() {
 
 #[test]
 fn lists_have_only_the_models_own_rules() {
-    assert_eq!(listed("guards", "kip:truncate-to-hw"), [""; 0]);
-    assert_eq!(listed("guards", "kip:101"), ["truncation"]);
+    assert_eq!(listed("rules", "kip:truncate-to-hw"), [""; 0]);
+    assert_eq!(listed("rules", "kip:101"), ["truncation"]);
     assert_eq!(
-        listed("guards", "kip:320-first-try"),
+        listed("rules", "kip:320-first-try"),
         [
             "truncation",
             "fence-fetch",
@@ -57,8 +57,8 @@ fn lists_have_only_the_models_own_rules() {
             "expand-in-current-epoch"
         ]
     );
-    assert_eq!(listed("guards", "kip:320").len(), 6);
-    assert_eq!(listed("guards", "isr").len(), IsrModel::rules().len());
+    assert_eq!(listed("rules", "kip:320").len(), 6);
+    assert_eq!(listed("rules", "isr").len(), IsrModel::rules().len());
     assert_eq!(listed("invariants", "kip:async-isr"), ["valid-high-watermark"]);
     let of_kip = [
         "epoch-order",

@@ -34,7 +34,9 @@ fn assert_results_are_kept(path: &str, count: usize) {
             .unwrap();
     }
     let night = folder.command("nightly --out out --for 1ms --seed 0 --shard 2/2").assert().text();
-    assert!(night.contains(&format!(" replayed {} scenarios\n", findings.len())), "{night}");
+    let plural = if findings.len() == 1 { "" } else { "s" };
+    let replayed = format!(" replayed {} scenario{plural}\n", findings.len());
+    assert!(night.contains(&replayed), "{night}");
 }
 
 /// These runs of revision 3 of `isr:distributed` end with a latency or a slow follower.

@@ -112,7 +112,8 @@ fn the_first_of_equal_fingerprints_is_new_on_any_number_of_threads() {
         for one in known.iter().step_by(2) {
             table.mark(&[*one], &mut marks[one.part(PART_BITS)]);
         }
-        assert!(table.are_marked(&known, &marks).chunks(2).all(|two| two == [true, false]));
+        let expected: Vec<_> = (0..known.len()).map(|place| place % 2 == 0).collect();
+        assert_eq!(table.are_marked(&known, &marks), expected);
         assert!(table.sorted_without(&marks).eq(known.into_iter().skip(1).step_by(2)));
     }
 }
