@@ -62,10 +62,9 @@ pub struct Storage {
 }
 
 impl Storage {
-    async fn write(&self, change: impl FnOnce(&mut Stored)) -> Result<()> {
+    async fn write(&self, change: impl FnOnce(&mut Stored)) {
         self.disk.write(change);
         self.disk.sync().await;
-        Ok(())
     }
 }
 
@@ -93,7 +92,8 @@ impl RaftLogStorage<Types> for Storage {
     }
 
     async fn save_vote(&mut self, vote: &Vote<u64>) -> Result<()> {
-        self.write(|it| it.vote = Some(*vote)).await
+        self.write(|it| it.vote = Some(*vote)).await;
+        Ok(())
     }
 
     async fn read_vote(&mut self) -> Result<Option<Vote<u64>>> {
@@ -102,7 +102,8 @@ impl RaftLogStorage<Types> for Storage {
 
     /// Without this, a leader that restarts serves stale reads, as openraft's documentation warns.
     async fn save_committed(&mut self, committed: Option<LogId<u64>>) -> Result<()> {
-        self.write(|it| it.committed = committed).await
+        self.write(|it| it.committed = committed).await;
+        Ok(())
     }
 
     async fn read_committed(&mut self) -> Result<Option<LogId<u64>>> {
@@ -124,7 +125,8 @@ impl RaftLogStorage<Types> for Storage {
     }
 
     async fn truncate(&mut self, from: LogId<u64>) -> Result<()> {
-        self.write(|it| it.log.retain(|entry| entry.log_id.index < from.index)).await
+        self.write(|it| it.log.retain(|entry| entry.log_id.index < from.index)).await;
+        Ok(())
     }
 
     async fn purge(&mut self, through: LogId<u64>) -> Result<()> {
@@ -135,7 +137,8 @@ impl RaftLogStorage<Types> for Storage {
             stored.log.retain(|entry| entry.log_id.index > through.index);
             stored.purged = Some(through);
         })
-        .await
+        .await;
+        Ok(())
     }
 }
 
@@ -158,13 +161,13 @@ impl Machine {
     }
 
     /// A snapshot that was built slowly must not replace a later one.
-    async fn keep(&self, applied: Applied) -> Result<()> {
+    async fn keep(&self, applied: Applied) {
         let replace = |stored: &mut Stored| {
             if applied.last > stored.snapshot.last {
                 stored.snapshot = applied;
             }
         };
-        self.storage.write(replace).await
+        self.storage.write(replace).await;
     }
 }
 
@@ -182,7 +185,7 @@ impl RaftSnapshotBuilder<Types> for Machine {
     async fn build_snapshot(&mut self) -> Result<Snapshot<Types>> {
         let applied = self.applied().clone();
         let snapshot = snapshot_of(&applied);
-        self.keep(applied).await?;
+        self.keep(applied).await;
         Ok(snapshot)
     }
 }
@@ -225,7 +228,8 @@ impl RaftStateMachine<Types> for Machine {
         let applied =
             Applied { last: meta.last_log_id, membership: meta.last_membership.clone(), values };
         self.applied().clone_from(&applied);
-        self.keep(applied).await
+        self.keep(applied).await;
+        Ok(())
     }
 
     async fn get_current_snapshot(&mut self) -> Result<Option<Snapshot<Types>>> {
