@@ -1,6 +1,7 @@
 package highwater
 
 import (
+	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -19,7 +20,7 @@ func (d Data) Decode(target any) bool {
 	if len(d) == 0 || string(d) == "null" {
 		return false
 	}
-	if err := json.Unmarshal(d, target); isOfTarget(err) {
+	if err := json.Unmarshal(d, target); d.isOfTarget(err) {
 		panic(usageError(fmt.Sprintf("Decode cannot fill a %T (%v); give it a pointer to concrete, exported types, "+
 			"or give yours an UnmarshalJSON or UnmarshalText", target, err)))
 	} else if err != nil {
@@ -36,15 +37,18 @@ func (d Data) Decode(target any) bool {
 }
 
 // isOfTarget reports whether an error of json.Unmarshal is the fault of the target's type, and not of the data.
-func isOfTarget(err error) bool {
+func (d Data) isOfTarget(err error) bool {
 	if err == nil {
 		return false
 	}
-	if mismatch := new(json.UnmarshalTypeError); errors.As(err, &mismatch) {
-		kind := mismatch.Type.Kind()
-		return kind == reflect.Interface || kind == reflect.Map && mismatch.Value == "object"
+	if mismatch, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
+		// Every key is a string, so a type that takes none cannot be the key of a map.
+		rest := d[min(int(mismatch.Offset), len(d)):]
+		isKey := mismatch.Value == "string" && bytes.HasPrefix(bytes.TrimSpace(rest), []byte(":"))
+		return isKey || mismatch.Type.Kind() == reflect.Interface ||
+			strings.Contains(err.Error(), "cannot set embedded pointer")
 	}
-	return errors.As(err, new(*json.InvalidUnmarshalError)) || strings.Contains(err.Error(), "cannot set embedded pointer")
+	return errors.As(err, new(*json.InvalidUnmarshalError))
 }
 
 // unfilled returns the path of an unexported field for which decoded JSON has a key, or "".
