@@ -17,7 +17,8 @@ let failed = 0;
 try {
   const page = await browser.newPage();
   await page.addScriptTag({path: join(modules, 'mermaid', 'dist', 'mermaid.min.js')});
-  await page.evaluate(() => mermaid.initialize({startOnLoad: false}));
+  // The longest runs need this setting, as the manual says.
+  await page.evaluate(() => mermaid.initialize({startOnLoad: false, maxTextSize: 100_000}));
   // If the parser accepted everything, this test would prove nothing.
   const takesNonsense = await page.evaluate(() =>
     mermaid.parse('sequenceDiagram\n    n0 ->>>>> ;', {suppressErrors: true}));
