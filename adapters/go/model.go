@@ -26,7 +26,7 @@ type Model struct {
 	Claims []Claim `json:"claims,omitzero"`
 	// Except maps each invariant that does not apply to the reason.
 	Except map[string]string `json:"except,omitempty"`
-	// Faults is the default of --faults, as in "drop,crash".
+	// Faults is the default of --faults, as in "drop,crash", "+lose_disk=1" or "-controller".
 	Faults string `json:"faults,omitempty"`
 	// ServingWhileDown claims progress while this many replicas stay down.
 	ServingWhileDown Limit `json:"serving_while_down,omitzero"`
@@ -81,6 +81,8 @@ type Rule struct {
 	Help string `json:"help"`
 	// Off disables the rule unless --with names it.
 	Off bool `json:"off,omitempty"`
+	// Workaround marks a rule that only hides a known bug, so that a search can find others. A nightly run enables it.
+	Workaround bool `json:"workaround,omitempty"`
 }
 
 // Option is a [Number] or a [Text] on the command line.

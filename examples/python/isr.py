@@ -35,11 +35,17 @@ class Controller(Member, Assigning):
     chooses = True
 
     def start(self, disk):
-        self.epoch, self.leader, self.isr = 0, 1, frozenset(self.nodes)
-        self.begin_epoch()
+        self.epoch, self.leader, self.isr = disk or (1, 1, frozenset(self.nodes))
+        self.announce()
 
     def begin_epoch(self):
         self.epoch += 1
+        self.announce()
+
+    def announce(self):
+        """A decision is durable before anyone hears of it, so that no restart can take it back."""
+        self.save((self.epoch, self.leader, self.isr))
+        self.sync()
         self.broadcast("assign", epoch=self.epoch, leader=self.leader, isr=self.isr)
         self.set_timer("session", 16)
 

@@ -37,20 +37,26 @@ fn no_clean_result_exceeds_a_screen() {
     for line in lines {
         let text = run(&line, 0).text();
         assert!(text.lines().count() <= 22 && text.contains("\nNext "), "{line}: {text}");
-        // The verdict is never wrapped, and neither is an option.
-        let is_wrapped = |row: &&str| !row.trim_start().starts_with("--faults");
+        // The verdict is never wrapped, and neither is an option or a command.
+        let is_wrapped = |row: &&str| {
+            !["--faults", "highwater "].iter().any(|it| row.trim_start().starts_with(it))
+        };
         let mut rows = text.lines().skip(1).filter(is_wrapped);
         assert!(rows.all(|row| row.chars().count() <= 80), "{line}: {text}");
     }
 }
 
 #[test]
-fn every_form_says_that_the_controller_never_failed() {
+fn every_form_says_that_a_reliable_controller_never_failed() {
     for command in commands() {
         let folder = Folder::new();
         let is_night = command.starts_with("nightly");
         let html = if is_night { "" } else { "--html out" };
-        let mut forms = vec![folder.run(&format!("{command} --model isr:fetch {html}"), 0).text()];
+        let mut forms = vec![
+            folder
+                .run(&format!("{command} --model isr:fetch --faults -controller {html}"), 0)
+                .text(),
+        ];
         forms.push(folder.read(match command.split(' ').next().unwrap() {
             "search" => "out/search.html",
             "explore" => "out/explore.html",
@@ -76,9 +82,9 @@ fn each_fault_is_tried_or_named() {
     for faults in ["", "--faults power_loss", "--faults drop,pause,lose_disk,io_error"] {
         let scope = scope_of(&format!("--model isr:distributed {faults}"));
         let is_fault = |gap: &&Value| {
-            gap["remedy"]
-                .as_str()
-                .is_some_and(|it| it.starts_with("--faults") || it.starts_with("Nodes::"))
+            let is_undescribed =
+                ["torn writes", "corrupted disks"].iter().any(|it| gap["subject"] == *it);
+            is_undescribed || gap["remedy"].as_str().is_some_and(|it| it.starts_with("--faults"))
         };
         let gaps = scope["gaps"].as_array().unwrap().iter().filter(is_fault);
         let mut named: Vec<_> =
@@ -102,7 +108,7 @@ fn a_pasted_remedy_adds_its_faults_and_keeps_the_others() {
             else {
                 continue;
             };
-            let after = scope_of(&format!("--model {model} {remedy}"));
+            let after = scope_of(&format!("--model {model} {faults} {remedy}"));
             let mut wanted = texts(&before["faults"]);
             wanted.extend(gap["subject"].as_str().unwrap().split(", "));
             assert!(
@@ -117,7 +123,7 @@ fn a_pasted_remedy_adds_its_faults_and_keeps_the_others() {
 
 #[test]
 fn the_remedy_finds_the_bug_that_the_gap_hides() {
-    run("search --model isr:fetch --sequences 20000 --faults +controller --shrink-for 1ms", 1);
+    run("search --model isr:fetch --sequences 20000 --faults +lose_disk=1 --shrink-for 1ms", 1);
 }
 
 #[test]
@@ -210,5 +216,5 @@ fn merged_nights_have_all_counts_and_all_gaps() {
     let text = folder.command("report nightly 1/summary.json 2/summary.json").assert().words();
     let head = text.split("<details>").next().unwrap();
     assert!(head.contains(&format!("responsive in {tested}")), "{head}");
-    assert!(head.contains("--faults crash,") && !head.contains("crashes, power losses"), "{head}");
+    assert!(head.contains("--faults +drop,") && !head.contains("crashes, power losses"), "{head}");
 }

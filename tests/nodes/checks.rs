@@ -10,6 +10,7 @@ use highwater_engine::live;
 use highwater_engine::model::without;
 use highwater_engine::search::SequenceOptions;
 use highwater_engine::search::shrink::{Shrinker, Target};
+use highwater_tests::scope::unchecked;
 use std::collections::BTreeSet;
 
 model! {
@@ -209,12 +210,14 @@ fn a_violation_in_recovery_is_written_out_and_shrunk() {
 fn invariants_that_cannot_apply_are_named_and_not_checked() {
     let model = without(&plain().with_log_invariants(), "answers-reads").unwrap();
     let model = model.without_reads().except("stale-epoch-rejection", "one epoch");
-    let named: Vec<_> = model.not_applicable().into_iter().map(|(name, _)| name).collect();
+    let named = unchecked(&model);
     assert_eq!(
         named,
         ["stale-epoch-rejection", "linearizable-read-below-hw", "client-linearizability"]
     );
-    assert!(model.properties().iter().all(|property| !named.contains(&property.name())));
+    assert!(
+        model.properties().iter().all(|property| !named.iter().any(|it| it == property.name()))
+    );
     // This also requires that each of the others is tested, own ones too.
     Lab::new().model(model).check_search(1000, tempfile::tempdir().unwrap());
 }

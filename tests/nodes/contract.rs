@@ -10,6 +10,7 @@ use highwater_engine::model::starts_of;
 use highwater_engine::search::SequenceOptions;
 use highwater_nodes::Hosted;
 use highwater_render::trace_text;
+use highwater_tests::scope::{Method, topics};
 use serde_json::{Value as Json, json};
 use std::collections::BTreeSet;
 
@@ -241,7 +242,7 @@ fn the_suggested_declaration_makes_a_correct_store_clean() {
         assert_found(&model(2, quirk), &format!("`.except({excepted:?}, reason)`"));
         let declared = model(2, quirk).except(excepted, "by design");
         assert_eq!(violations(&declared), BTreeSet::new(), "{quirk:?}");
-        assert_eq!(declared.not_applicable(), [(excepted, "by design")]);
+        assert_eq!(topics(&declared, Method::Replay), [(excepted.into(), "by design".into())]);
     }
     // Progress is still required.
     assert_found(

@@ -7,6 +7,7 @@ use highwater_engine::model::Fixed;
 use highwater_engine::run::NO_PANIC;
 use highwater_engine::search::SequenceOptions;
 use highwater_engine::search::shrink::{Shrinker, Target};
+use highwater_tests::scope::{Method, topics};
 use std::collections::{BTreeMap, BTreeSet};
 
 model! {
@@ -75,7 +76,7 @@ fn drawn(model: &Nodes<Server>, fixed: Fixed) -> BTreeMap<[u8; 3], u32> {
 fn left_open(model: &Nodes<Server>, fixed: Fixed, topic: &str) -> String {
     let mut model = model.clone();
     model.fix_parameters(fixed);
-    let mut all = BTreeMap::from_iter(model.left_open(true));
+    let mut all = BTreeMap::from_iter(topics(&model, Method::Search));
     all.remove(topic).unwrap_or_default()
 }
 
@@ -109,7 +110,7 @@ fn options_that_never_vary_are_named() {
     // No other window fits that batch.
     assert_eq!(drawn(&model(), given("batch")).len(), 1);
     assert!(named(given("batch")).starts_with("never varied: --window, --spare;"));
-    let of_exploration = BTreeMap::from_iter(model().left_open(false));
+    let of_exploration = BTreeMap::from_iter(topics(&model(), Method::Exploration));
     assert!(of_exploration["options"].contains("varies --batch, --window;"));
 }
 

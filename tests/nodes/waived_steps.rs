@@ -4,6 +4,7 @@
 use highwater::model::Checked;
 use highwater::{nodes::*, prelude::*};
 use highwater_engine::run::Run;
+use highwater_tests::scope::unchecked;
 use std::cell::Cell;
 
 model! {
@@ -302,8 +303,6 @@ fn only_a_known_epoch_protects_the_isr_and_the_leader() {
             assert_eq!(after(&hidden, pose), if node == A { expected } else { &CLEAN });
         }
     }
-    let unchecked =
-        |model: &Nodes<Puppet>| model.not_applicable().iter().map(|it| it.0).collect::<Vec<_>>();
     assert_eq!(unchecked(&hidden), ["stale-epoch-rejection at the controller"]);
     assert_eq!(unchecked(&shown), CLEAN);
 }

@@ -2,6 +2,7 @@
 
 mod declared;
 mod drafts;
+mod gaps;
 mod misbehaviour;
 mod regression_budget;
 mod replayed_controller;

@@ -7,10 +7,6 @@ use serde_json::{Value, json};
 /// Maximum number of records that an account names.
 const NAMES_MAX: usize = 5;
 
-/// Begins the reason for an invariant that a model leaves out, if it could apply. Reports then say how to check it.
-/// It is a tag in stored results, so it never changes.
-pub const UNCHECKED: &str = "not checked: ";
-
 /// What became of the acknowledged records of a history. Each is seen again, lost, or not checked.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 #[non_exhaustive]

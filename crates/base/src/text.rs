@@ -162,7 +162,7 @@ pub fn table(rows: &[Vec<String>]) -> String {
 
 /// Quotes a path for a shell if necessary.
 pub fn shell_quoted(path: &str) -> String {
-    let is_plain = |letter: char| letter.is_ascii_alphanumeric() || "/._-".contains(letter);
+    let is_plain = |letter: char| letter.is_ascii_alphanumeric() || "/._-:,+".contains(letter);
     if !path.is_empty() && path.chars().all(is_plain) {
         path.to_owned()
     } else {

@@ -17,9 +17,9 @@ use crate::lab::{Exit, Failed, Lab};
 use crate::report::Finding;
 use highwater_base::input;
 use highwater_base::text::{published, shell_quoted, typed};
-use highwater_base::verdict::CLEAN;
 use highwater_engine::live::Hunt;
 use highwater_engine::model::{Checked, Model, Scope};
+use highwater_engine::result::{Cause, CheckResult, Gap};
 use highwater_engine::run::{NO_PANIC, Scenario};
 use highwater_engine::scenario::{Expectation, Found, text_in};
 use highwater_engine::search::shrink::{Shrinker, Target};
@@ -32,6 +32,9 @@ use std::path::{Path, PathBuf};
 
 /// Number of similar runs that are searched for a liveness property.
 const ENDLESS_RUNS: u64 = 32;
+
+/// Number of similar runs of which one must have a judged liveness test, if the saved run is exempt from its own.
+const JUDGED_RUNS: u64 = 16;
 
 /// The result of a regression test.
 #[derive(Clone)]
@@ -71,7 +74,7 @@ enum Outcome {
     Moved(Box<Picture>),
     /// The saved endless run, or a similar one, violates this liveness property.
     Endless(String),
-    Undecided(&'static str),
+    Undecided(Gap),
     /// The code has changed too much for the saved run. This command looks for a new one.
     Outdated(String),
 }
@@ -107,13 +110,24 @@ impl Regression {
         let (runs, outcome) = match file.expectation {
             _ if !picture.violations.is_empty() => (0, Outcome::Violated),
             _ if file.cycle_from.is_some() => test_liveness(registered, file),
-            Some(Expectation::Clean) | None if refuses_all(&picture) => {
-                (0, Outcome::Undecided("all its operations are refused, so it tests nothing"))
+            Some(Expectation::Clean) | None if refuses_all(&picture) => (
+                0,
+                Outcome::Undecided(
+                    Cause::NothingTested.gap("all its operations are refused, so it tests nothing"),
+                ),
+            ),
+            // Similar runs may still show the bug of a finding whose liveness test is not judged.
+            _ if picture.result.deciding_gaps().any(|it| it.cause != Cause::NeverJudged)
+                || picture.result.tested == 0 =>
+            {
+                (0, Outcome::Undecided(Cause::Limit.gap("checking was incomplete")))
             }
-            _ if picture.verdict != CLEAN => (0, Outcome::Undecided("checking was incomplete")),
-            Some(Expectation::Violated { property, .. }) if !selection.contains(property) => {
-                (0, Outcome::Undecided("the invariant that it violated is not checked"))
-            }
+            Some(Expectation::Violated { property, .. }) if !selection.contains(property) => (
+                0,
+                Outcome::Undecided(
+                    Cause::NothingTested.gap("the invariant that it violated is not checked"),
+                ),
+            ),
             Some(expected @ Expectation::Violated { property, .. }) => {
                 let as_saved = AnyScenario::parse(&registered.model, path, text.as_bytes()).ok();
                 let (path, file) = (path.to_owned(), file.clone());
@@ -126,9 +140,12 @@ impl Regression {
                     property,
                     selection,
                 });
-                (0, Outcome::Undecided("its similar runs were not tried"))
+                (0, Outcome::Undecided(Cause::Unfinished.gap("its similar runs were not tried")))
             }
-            Some(Expectation::Clean) | None => (0, Outcome::Passed),
+            Some(Expectation::Clean) | None => {
+                let gap = picture.result.deciding_gaps().next();
+                (0, gap.map_or(Outcome::Passed, Outcome::unjudged))
+            }
         };
         let options = options.typed();
         Ok((Self { picture, options, runs, searched: 0, is_cut_short: false, outcome }, pending))
@@ -140,14 +157,31 @@ impl Regression {
         let result = search::search(pending, effort);
         let outcome = match &result.violating {
             Some(run) => save_moved(run, file.found, path)?,
+            None if let Some(gap) = self.unjudged_check(pending) => Outcome::unjudged(gap),
             None if result.is_conclusive => Outcome::Passed,
-            None if result.is_cut_short => {
-                Outcome::Undecided("its run no longer fits the code, and time ran out for others")
-            }
+            None if result.is_cut_short => Outcome::Undecided(
+                Cause::Unfinished
+                    .gap("its run no longer fits the code, and time ran out for others"),
+            ),
             None => Outcome::Outdated(renewal(as_saved.as_ref().unwrap_or(file), *property, path)),
         };
         let SearchResult { similar: runs, searched, is_cut_short, .. } = result;
         Ok(Self { runs, searched, is_cut_short, outcome, ..self })
+    }
+
+    /// The gap of the liveness test that has found the bug, if that test says nothing any longer.
+    fn unjudged_check(
+        &self,
+        Pending { file, property, selection, .. }: &Pending<'_>,
+    ) -> Option<&Gap> {
+        (property.name() == PropertyId::Recovery.name()).then_some(())?;
+        let gap = skipped_test(&self.picture)?;
+        // After a fix, this run may end beyond the faults that the model claims to survive, while others do not.
+        let is_judged = |index| {
+            let scenario = Similar(file.scenario.clone()).draw(0, index, Vec::new());
+            skipped_test(&Picture::checking(&AnyScenario::new(scenario), *selection)).is_none()
+        };
+        (gap.cause == Cause::NeverJudged || !(1..=JUDGED_RUNS).any(is_judged)).then_some(gap)
     }
 
     /// The number of similar runs.
@@ -168,12 +202,27 @@ impl Regression {
         format!("{} replay --regression {}{}", published(), shell_quoted(self.file()), self.options)
     }
 
-    pub(crate) const fn exit(&self) -> Exit {
-        match self.outcome {
-            Outcome::Passed => Exit::Clean,
-            Outcome::Undecided(_) | Outcome::Outdated(_) => Exit::Undecided,
-            Outcome::Violated | Outcome::Moved(_) | Outcome::Endless(_) => Exit::Violated,
+    /// What the test has found, and what it has left open.
+    fn result(&self) -> CheckResult {
+        let (findings, gap) = match &self.outcome {
+            Outcome::Passed => (0, None),
+            Outcome::Undecided(gap) => (0, Some(gap.clone())),
+            Outcome::Outdated(command) => (
+                0,
+                Some(Cause::Unfinished.gap("its run no longer fits the code").closed_by(command)),
+            ),
+            Outcome::Violated | Outcome::Moved(_) | Outcome::Endless(_) => (1, None),
+        };
+        CheckResult {
+            findings,
+            tested: 1,
+            gaps: gap.into_iter().collect(),
+            ..CheckResult::default()
         }
+    }
+
+    pub(crate) fn exit(&self) -> Exit {
+        self.result().verdict().into()
     }
 
     /// The run that violates an invariant, if there is one.
@@ -187,6 +236,19 @@ impl Regression {
             | Outcome::Outdated(_) => None,
         }
     }
+}
+
+impl Outcome {
+    /// The outcome of a test whose liveness test has this gap.
+    fn unjudged(Gap { subject, remedy, .. }: &Gap) -> Self {
+        let gap = Cause::NeverJudged.gap("its liveness test was NOT JUDGED").because(subject);
+        Self::Undecided(Gap { remedy: remedy.clone(), ..gap })
+    }
+}
+
+/// The gap of a run's liveness test, if that was not judged.
+fn skipped_test(picture: &Picture) -> Option<&Gap> {
+    picture.unjudged.iter().find(|it| [Cause::NeverJudged, Cause::NotJudged].contains(&it.cause))
 }
 
 fn refuses_all(picture: &Picture) -> bool {
@@ -238,7 +300,12 @@ fn renewal(file: &AnyScenario, property: PropertyId, path: &Path) -> String {
 /// Continues an endless run and similar ones under all fairness conditions, and checks the liveness properties.
 fn test_liveness(registered: &AnyRegistration, file: &AnyScenario) -> (u64, Outcome) {
     let Some(living) = &registered.living else {
-        return (0, Outcome::Undecided("it has no liveness properties to check an endless run"));
+        return (
+            0,
+            Outcome::Undecided(
+                Cause::NothingTested.gap("it has no liveness properties to check an endless run"),
+            ),
+        );
     };
     let similar = Similar(file.scenario.clone());
     let sequences = Sequences::through(&[], move |_, _| Box::new(similar.clone()));
@@ -249,7 +316,8 @@ fn test_liveness(registered: &AnyRegistration, file: &AnyScenario) -> (u64, Outc
     let outcome = match result.promises.iter().find(|kept| kept.is_broken()) {
         Some(broken) => Outcome::Endless(broken.promise.to_string()),
         None if has_cycle && file.comes_back() == Some(true) => Outcome::Undecided(
-            "the cycle can still repeat; `live` decides whether that violates a property",
+            Cause::Unfinished
+                .gap("the cycle can still repeat; `live` decides whether that violates a property"),
         ),
         None => Outcome::Passed,
     };

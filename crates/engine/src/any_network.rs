@@ -57,6 +57,17 @@ pub enum End {
     CutShort,
 }
 
+/// What a user can give a rung more of.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Resource {
+    /// [`Task::proceed`] has ended the rung.
+    Time,
+    /// It has reached [`Task::memory_max`].
+    Memory,
+    /// It has reached [`Task::states_max`].
+    States,
+}
+
 /// The result for one configuration and its bounds.
 #[derive(Clone, PartialEq, Debug)]
 #[non_exhaustive]
@@ -71,8 +82,8 @@ pub struct Rung {
     pub end: End,
     /// The limit or the flaw that has ended it.
     pub reason: String,
-    /// Whether it was cut short from outside, as by [`Task::proceed`], and not by its size.
-    pub is_interrupted: bool,
+    /// What it has run out of, if it was cut short for that.
+    pub lacks: Option<Resource>,
     /// What keeps changing, if its states seem to be endless.
     pub growth: Option<String>,
     /// Whether it is proved, and no other proved rung includes it.
@@ -103,7 +114,7 @@ impl Default for Rung {
             options: String::new(),
             end: End::default(),
             reason: String::new(),
-            is_interrupted: false,
+            lacks: None,
             growth: None,
             is_largest: false,
             states: 0,

@@ -1,10 +1,24 @@
 //! What a check of a model covers, and what it leaves out.
 
+use crate::result::Gap;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
+/// A way to check a model.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Method {
+    /// One run. Its scope has only the invariants that are left out, wholly or in part.
+    Replay,
+    /// Random runs.
+    Search,
+    /// All states within bounds.
+    Exploration,
+    /// The same for any network.
+    Proof,
+}
+
 /// What a check of a model assumes, and what it leaves out.
-#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub struct TestScope {
     /// The faults that runs may have, in words.
@@ -16,40 +30,47 @@ pub struct TestScope {
     pub routinely_skipped: BTreeMap<String, String>,
     /// Whether `explore --any-network` accepts the model.
     pub can_be_proved: bool,
+    /// The kinds of tests of the model's claims. A limit must not keep all of one kind from being judged.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub kinds_of_tests: Vec<KindOfTests>,
+    /// The claims that the options keep a search from testing.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub excluded_claims: Vec<String>,
+    /// The branches that no run can reach under the model's rules.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub unreachable: Vec<String>,
+    /// What a search tests, and a proof does not.
+    #[serde(skip)]
+    pub left_to_search: Vec<String>,
 }
 
-/// Something that a clean result does not cover.
-#[derive(Clone, Debug, Default, Serialize, Deserialize)]
-#[serde(default)]
-pub struct Gap {
-    /// Its name, as a noun phrase.
-    pub subject: String,
-    /// Why it is not covered, if the subject does not say that.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub reason: Option<String>,
-    /// The option or the declaration that covers it, in the language of the model.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub remedy: Option<String>,
+/// Tests of a claim that no others can stand in for.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+pub struct KindOfTests {
+    /// One of them, as in `load`.
+    pub name: String,
+    /// The JSON path of the number of those that were judged.
+    pub judged: String,
+    /// The names in `not_judged` of the limits that they can reach.
+    pub limits: Vec<String>,
 }
 
-impl Gap {
-    /// A gap without a reason or a remedy.
-    pub fn new(subject: impl Into<String>) -> Self {
-        Self { subject: subject.into(), reason: None, remedy: None }
-    }
-
-    /// The gap with this reason.
-    #[must_use]
-    pub fn because(self, reason: impl Into<String>) -> Self {
-        Self { reason: Some(reason.into()), ..self }
-    }
-
-    /// The gap with this remedy.
-    #[must_use]
-    pub fn closed_by(self, remedy: impl Into<String>) -> Self {
-        Self { remedy: Some(remedy.into()), ..self }
-    }
+/// What a model says about one whole run.
+#[derive(Clone, Debug, Default)]
+pub struct Remarks {
+    /// The checks that the run has skipped.
+    pub unjudged: Vec<Gap>,
+    /// How to rule out a fault of the run that the model has only by default.
+    pub advice: Option<String>,
 }
+
+/// The groups of counters of nodes that have the number of sequences in which each fault has happened, in which each of
+/// an operator's commands was given, and in which it had an effect.
+pub const FAULTS_HAPPENED: &str = "faults_happened";
+/// See [`FAULTS_HAPPENED`].
+pub const COMMANDS_GIVEN: &str = "commands_given";
+/// See [`FAULTS_HAPPENED`].
+pub const COMMANDS_WITH_EFFECT: &str = "commands_with_effect";
 
 /// The name of a counter of skipped checks, in the words of the manual. JSON has its own names, which are stable.
 pub fn counter_in_words(name: &str) -> String {
@@ -61,6 +82,3 @@ pub fn counter_in_words(name: &str) -> String {
     ];
     RENAMED.iter().fold(name.to_owned(), |words, (old, new)| words.replace(old, new))
 }
-
-/// Begins the heading of a notice about a check that a run has skipped.
-pub const NOT_JUDGED: &str = "NOT JUDGED: ";

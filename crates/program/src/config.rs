@@ -111,7 +111,7 @@ fn rule(&hello::Rule { name, help, off, workaround, was_on }: &hello::Rule) -> R
     let is_on = move |it: &Config| it.get(name.0).as_bool();
     Rule::of(lasting(name.0.replace('_', "-")), help.0, is_on, switch(false))
         .enabled_by(switch(true))
-        .workaround(workaround.unwrap_or(off))
+        .workaround(workaround)
         .optional(off, off && was_on)
 }
 

@@ -120,8 +120,9 @@ pub(crate) struct Rule {
     /// Whether it is off unless `--with` names it.
     #[serde(default)]
     pub off: bool,
-    /// Whether it only hides a known bug or states an assumption; by default, whether it is off.
-    pub workaround: Option<bool>,
+    /// Whether it only hides a known bug or states an assumption.
+    #[serde(default)]
+    pub workaround: bool,
     /// Whether an earlier version of the program had it on, so that its scenarios do not name it.
     #[serde(default)]
     pub was_on: bool,

@@ -23,7 +23,7 @@ mod variants;
 
 pub use arguments::lab;
 
-use arguments::Invocation;
+use arguments::{Invocation, Source};
 use highwater_base::text::{call_program_privately, printable};
 use highwater_cli::lab::{Exit, Registration};
 use highwater_engine::model::{Model, with_rule};
@@ -39,18 +39,22 @@ pub fn main() -> Option<ExitCode> {
 fn run(Invocation { source, arguments }: Invocation) -> Result<ExitCode, String> {
     call_program_privately("highwater", &source.typed(), &source.published());
     night::begin(&arguments);
+    let is_built_in = matches!(source, Source::Kafka(_));
     let program = Program::start(source, &arguments)?;
     let model =
         model::of(&program.hello).map_err(|why| format!("the program's answer to hello: {why}"))?;
+    let model = if is_built_in { model.built_in() } else { model };
+    // A night checks the program as it is shipped. Only a declared workaround may hide a bug.
     let strict = model
         .own_rules()
         .iter()
+        .filter(|it| it.is_workaround())
         .fold(model.clone(), |it, rule| with_rule(&it, rule.name()).unwrap_or(it));
     let exit = lab()
         .register(Registration { strict, ..Registration::new(model) }.with_liveness())
         .main_with(arguments);
     let notes = program.notes();
-    let limit = program.stop();
+    program.stop();
     failure::report_first(exit);
     match notes {
         Ok(notes) => {
@@ -67,7 +71,7 @@ fn run(Invocation { source, arguments }: Invocation) -> Result<ExitCode, String>
             "NOT CHECKED: some of the nodes that differ only in the order of a set or by `is` (they are too many; run `search` too)"
         );
     }
-    if let Some(why) = limit.filter(|_| exit == Exit::Clean.into()) {
+    if let Some(why) = program.exceeded_limit().filter(|_| exit == Exit::Clean.into()) {
         failure::end(Exit::Undecided, &format!("undecided: a step that was only tried out {why}"));
     }
     Ok(exit)

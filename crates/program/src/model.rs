@@ -68,6 +68,7 @@ pub(crate) fn of(hello: &Hello) -> Result<Nodes<Remote>, String> {
     hosted.keeps_rules = !hello.reports_state && !hello.rereads_config;
     hosted.features = Some(Remote::features);
     hosted.has_few_cases = hello.few_cases;
+    hosted.exceeded_limit = Some(|| program().exceeded_limit().cloned());
     hosted.counts_from_zero = hello.counts_from_zero;
     hosted.situations = hello.situations.iter().map(|it| (feature(it.0), it.0)).collect();
     hosted.invariants = hello.invariants.iter().map(|it| (it.name.0, it.help.0)).collect();
@@ -90,6 +91,7 @@ pub(crate) fn of(hello: &Hello) -> Result<Nodes<Remote>, String> {
             parameter.set_text(&mut model, faults).map_err(|why| format!("faults: {why}"))?;
         }
     }
+    Hosted::declare_faults(&mut model, hello.faults.as_deref().unwrap_or_default());
     for (claim, fault) in
         [(Claim::LossesInTurn, Fault::LossesInTurn), (Claim::ClockResets, Fault::ClockReset)]
     {
@@ -97,7 +99,6 @@ pub(crate) fn of(hello: &Hello) -> Result<Nodes<Remote>, String> {
             model = model.surviving(fault, Limit::All);
         }
     }
-    Hosted::declare_faults(&mut model);
     for draw in &hello.draws {
         Hosted::drawn(&model, draw).map_err(|why| format!("draws: {why}"))?;
     }
@@ -270,6 +271,7 @@ fn wording(calls: &Calls) -> Vec<(&'static str, &'static str)> {
     let or = |call: Option<Text>, field| call.map_or(field, |it| it.0);
     let except =
         |name| lasting(or(calls.except, r#""except": {"NAME": reason}"#).replace("NAME", name));
+    let [option_values, reliable_controller] = of_library(calls);
     let all = [
         (Call::WITHOUT_READS, r#"add the claim "without-reads""#),
         (Call::SERVING_UNDER_LOAD, r#""serving-under-load""#),
@@ -281,7 +283,7 @@ fn wording(calls: &Calls) -> Vec<(&'static str, &'static str)> {
         (Call::SURVIVING_GRAY_FAILURES, r#""surviving-gray-failures""#),
         (Call::LATENCY, "`latency`"),
         (Call::VARYING, "the option's `values`"),
-        (Call::OPTION_VALUES, option_values(calls)),
+        (Call::OPTION_VALUES, option_values),
         (Call::ELECTABLE, "`electable`"),
         (Call::REFUSING_BELOW_MIN_INSYNC, r#""refusing-below-min-insync""#),
         (Call::LOSSES_IN_TURN, r#""losses-in-turn""#),
@@ -299,6 +301,8 @@ fn wording(calls: &Calls) -> Vec<(&'static str, &'static str)> {
         (Call::EXCEPT_BROKEN_LINKS, except("broken-links")),
         (Call::EXCEPT_DEAF_LEADERS, except("deaf-leaders")),
         (Call::EXCEPT_HUNG_DISKS, except("hung-disks")),
+        (Call::EXCEPT_LOADS, except("loads")),
+        (Call::RELIABLE_CONTROLLER, reliable_controller),
         (Call::LONGEST_TIMEOUT, "longest_timeout"),
         (Call::RESPONSIVE_WITHIN, "responsive_within"),
         (Call::EXCEPT_FOLLOWER_HW, except("follower-hw")),
@@ -306,12 +310,13 @@ fn wording(calls: &Calls) -> Vec<(&'static str, &'static str)> {
     all.map(|(call, own)| (call.0, own)).into()
 }
 
-/// How the program's library declares the values of an option. Our libraries cannot say that in `calls`, because earlier
-/// releases would refuse the field. So another of their calls tells them apart.
-fn option_values(calls: &Calls) -> &'static str {
+/// How the program's library declares the values of an option, if that is known, and a reliable controller. Our
+/// libraries cannot say that in `calls`, because earlier releases would refuse the fields. So another of their calls
+/// tells them apart.
+fn of_library(calls: &Calls) -> [&'static str; 2] {
     match calls.recovering.map(|it| it.0) {
-        Some("Node.is_recovering") => "Option(..., values=[...])",
-        Some("View.Recovering") => "Number{...}.Values(...)",
-        _ => "--NAME VALUE",
+        Some("Node.is_recovering") => ["Option(..., values=[...])", r#"faults="-controller""#],
+        Some("View.Recovering") => ["Number{...}.Values(...)", r#"Faults: "-controller""#],
+        _ => ["", r#""faults": "-controller""#],
     }
 }

@@ -149,9 +149,13 @@ impl Program {
         Ok(all.into_iter().filter(|(_, items)| !items.is_empty()).map(line).collect())
     }
 
-    /// Ends all processes. Returns the limit that a step has exceeded, if one has.
-    pub(crate) fn stop(&self) -> Option<&String> {
+    /// Ends all processes.
+    pub(crate) fn stop(&self) {
         Child::close_all(lock(&self.idle).drain(..).map(|(_, host)| host.child));
+    }
+
+    /// The limit that a step has exceeded, if one has.
+    pub(crate) fn exceeded_limit(&self) -> Option<&String> {
         self.limit.get()
     }
 

@@ -20,13 +20,16 @@ impl Captions {
         model: &M,
         configuration: &[(String, String)],
         first: Option<&Failure>,
+        on_faults: Option<String>,
     ) -> Self {
         let defaults = model.headings_at_defaults();
         let settings = configuration.iter().filter(|(name, _)| !defaults.contains(name));
         let settings: Vec<_> = settings.map(|(name, value)| format!("{name} {value}")).collect();
+        let advice = first.map(|it| [model.advice(&it.violation.evidence), on_faults]);
+        let advice: Vec<_> = advice.into_iter().flatten().flatten().collect();
         Self {
             settings: settings.join(", "),
-            advice: first.and_then(|it| model.advice(&it.violation.evidence)),
+            advice: (!advice.is_empty()).then(|| advice.join("\n")),
             counts_from_zero: model.counts_from_zero(),
         }
     }
@@ -37,7 +40,8 @@ impl Picture {
         self.captions.is_some()
     }
 
-    pub(super) fn advice(&self) -> Option<&str> {
-        self.captions.as_ref()?.advice.as_deref()
+    /// Each piece of advice.
+    pub(super) fn advice(&self) -> impl Iterator<Item = &str> {
+        self.captions.iter().flat_map(|it| &it.advice).flat_map(|it| it.lines())
     }
 }

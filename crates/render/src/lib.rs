@@ -40,6 +40,7 @@ pub use state::{Change, Splice, State, Waiting};
 pub use statistics::{Bar, Cell, Survey};
 pub use story::{story_after, story_first, with_story};
 pub use trace::{trace_json, trace_text};
+pub use wrap::paragraph;
 
 /// Width in columns of text that is not written to a terminal.
 pub const TEXT_WIDTH: usize = 100;

@@ -8,6 +8,7 @@ use highwater_base::verdict::{CLEAN, VIOLATED};
 use highwater_engine::panel::{
     Arrival, Difference, EventKind, Legend, Message, Stall, Value as EventValue,
 };
+use highwater_engine::result::{CheckResult, Gap};
 use serde::Serialize;
 use serde_json::value::RawValue;
 use std::borrow::Cow;
@@ -44,6 +45,18 @@ pub struct Picture {
     pub actors: Vec<String>,
     /// `violated`, `clean` or `undecided`.
     pub verdict: String,
+    /// The evidence for it.
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub result: CheckResult,
+    /// The checks that the run has skipped.
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub unjudged: Vec<Gap>,
+    /// Whether the text shows each phase in full, also one without a violation.
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub shows_all_phases: bool,
     /// The expected result, as text; null if the scenario has none.
     pub expectation: Option<String>,
     /// Whether the run is as expected; null if nothing is expected or the run is undecided.
@@ -216,7 +229,8 @@ impl Picture {
 
     /// Whether a diagram shows the step in full. True for each operation, and for the phase of the first violation.
     pub(super) fn is_in_full(&self, step: usize) -> bool {
-        self.steps[step].number.is_some()
+        self.shows_all_phases
+            || self.steps[step].number.is_some()
             || self.violations.first().is_some_and(|violation| violation.step == step)
     }
 

@@ -6,16 +6,16 @@ use crate::captions::Captions;
 use crate::logs::Logs;
 use crate::parts::{Event, NoticePicture, PICTURE_FORMAT, Picture, Step, ViolationPicture};
 use crate::state::{ActorState, Change, State};
-use highwater_base::account::UNCHECKED;
-use highwater_base::text::published;
-use highwater_base::verdict::UNDECIDED;
+use highwater_base::text::{lasting, published};
 use highwater_base::{sort, stop};
 use highwater_engine::model::{Checked, Model, Outcome, Scope};
 use highwater_engine::panel::{self, EventKind, Notice, Notices, Panel, Story};
+use highwater_engine::result::{self, Cause, Gap};
 use highwater_engine::run::{
     self, Failure, NO_PANIC, Phase, Run, Verdict, aftermath, careful_if_it_panics, caught,
 };
 use highwater_engine::scenario::{Expectation, ScenarioFile};
+use highwater_engine::test_scope::{Method, Remarks};
 use highwater_types::{Fact, NodeId, PropertyId, Selection};
 use serde_json::value::{RawValue, to_raw_value};
 use std::collections::HashMap;
@@ -150,12 +150,16 @@ fn record<M: Checked>(
             recorder.add(first, step, &run, phase);
         }
     }
+    let remarks = model.remarks(run.ghost());
     let verdict = run.verdict();
     // Two equal messages can change places if they get exact names, so the run is checked again.
     let exact = (is_inexact && shown.has_ended).then(|| scenario.resolved()).flatten();
     let exact = exact.filter(|exact| run::run(exact, selection).failures == verdict.failures);
     let exact = exact.map(|scenario| ScenarioFile { scenario, ..file.clone() });
-    (recorder.record(exact.as_ref().unwrap_or(file), &verdict).with_short_recovery(), verdict)
+    (
+        recorder.record(exact.as_ref().unwrap_or(file), &verdict, remarks).with_short_recovery(),
+        verdict,
+    )
 }
 
 /// Whether `recovery` is violated, and nothing else is in its phase.
@@ -284,9 +288,16 @@ impl Recorder {
         events
     }
 
-    fn record<M: Checked>(self, file: &ScenarioFile<M>, verdict: &Verdict) -> Picture {
+    fn record<M: Checked>(
+        self,
+        file: &ScenarioFile<M>,
+        verdict: &Verdict,
+        remarks: Remarks,
+    ) -> Picture {
         let model = &file.scenario.model;
-        let Self { panel, mut story, logs, steps, kinds, noticed, .. } = self;
+        let Self { panel, mut story, logs, steps, kinds, mut noticed, .. } = self;
+        let last = steps.len() - 1;
+        noticed.extend(remarks.unjudged.iter().map(|it| (notice_of(it), last, Phase::Recovery)));
         let expected =
             file.expectation.and_then(|it| it.failure_in(verdict)).map(Failure::property);
         let mut failures: Vec<_> = verdict.failures.iter().collect();
@@ -304,18 +315,26 @@ impl Recorder {
         let usual = model.usual().among(&model.properties()).collect();
         let mut not_checked: Vec<String> =
             names(&|property| !verdict.checked.contains(property), usual);
-        not_checked.extend(model.not_applicable().into_iter().map(|(name, why)| {
-            why.strip_prefix(UNCHECKED).map_or(name.to_owned(), |how| format!("{name} ({how})"))
-        }));
+        not_checked.extend(
+            model.test_scope(Method::Replay).gaps.into_iter().map(|gap| {
+                if gap.cause == Cause::NotApplicable { gap.subject } else { gap.words() }
+            }),
+        );
+        let mut result = verdict.result();
         // A run in which nothing has happened is no evidence for what its file expects.
-        let is_vacuous = file.expectation == Some(Expectation::Clean)
-            && verdict.is_clean()
+        if file.expectation == Some(Expectation::Clean)
             && verdict.operations > 0
-            && steps.iter().all(|step| step.refused || step.number <= Some(0));
+            && steps.iter().all(|step| step.refused || step.number <= Some(0))
+        {
+            result.gaps.push(Cause::NothingTested.gap("all operations are refused"));
+        }
+        result.gaps.extend(remarks.unjudged.iter().cloned());
+        // These gaps are unknown to the expectation, which sees only the run's verdict.
+        let is_open = verdict.is_clean() && result.verdict() != result::Verdict::Clean;
         let configuration = configuration_in_words(model);
-        let captions = model
-            .has_nodes()
-            .then(|| Captions::of(model, &configuration, failures.first().copied()));
+        let captions = model.has_nodes().then(|| {
+            Captions::of(model, &configuration, failures.first().copied(), remarks.advice)
+        });
         // A controller's id lies beyond those of the replicas, but it is the actor after the last of them.
         let last_actor = panel.actors.len().checked_sub(1).filter(|_| model.has_nodes());
         let picture = Picture {
@@ -328,12 +347,12 @@ impl Recorder {
             configuration,
             legend: model.facts().legend,
             actors: panel.actors.into_iter().map(|actor| actor.name).collect(),
-            verdict: if is_vacuous { UNDECIDED } else { verdict.in_a_word() }.into(),
+            verdict: result.verdict().word().into(),
+            result,
+            unjudged: remarks.unjudged,
+            shows_all_phases: false,
             expectation: file.expectation.map(Expectation::in_words),
-            expectation_met: file
-                .expectation
-                .and_then(|it| it.judge(verdict))
-                .filter(|_| !is_vacuous),
+            expectation_met: file.expectation.and_then(|it| it.judge(verdict)).filter(|_| !is_open),
             halted: verdict.halted.map(str::to_owned),
             cycle_from: file
                 .cycle_from
@@ -364,6 +383,14 @@ impl Recorder {
             story: None,
         };
         picture.with_rust_test(model)
+    }
+}
+
+/// The notice about a check that a run has skipped.
+fn notice_of(gap: &Gap) -> Notice {
+    Notice {
+        heading: lasting(format!("{}: {}", Cause::NotJudged.label(), gap.subject)),
+        words: gap.remedy.clone().unwrap_or_else(|| "this run is no test of that".into()),
     }
 }
 

@@ -195,8 +195,11 @@ impl Picture {
             format!("  ({})\n", wrap(&besides.join(": "), room).join("\n  "))
         };
         // A property may show its evidence on several lines.
-        let mut evidence: Vec<_> =
-            evidence.split('\n').filter(|&it| Some(it) != self.advice()).map(harmless).collect();
+        let mut evidence: Vec<_> = evidence
+            .split('\n')
+            .filter(|&it| self.advice().all(|advice| advice != it))
+            .map(harmless)
+            .collect();
         if let Some(summary) = self.stall_in_words(violation) {
             evidence.push(wrap(&summary, room).join("\n  ").into());
         }

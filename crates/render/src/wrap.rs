@@ -1,8 +1,30 @@
-//! Wraps text for lanes in the terminal. Long runs have a million lines, so plain text is wrapped without measuring
+//! Wraps text for the terminal. Long runs have a million lines, so the plain text of lanes is wrapped without measuring
 //! each character.
 
 use std::borrow::Cow;
 use textwrap::{Options, WordSplitter};
+
+/// A blank at which no line ends.
+const JOINER: &str = "\u{a0}";
+
+fn options<'o>(width: usize) -> Options<'o> {
+    Options::new(width).word_splitter(WordSplitter::NoHyphenation)
+}
+
+/// Lines that begin with `start`, and go on at `indent`. A blank separates the `parts`. None of them is split, so that
+/// names and options can be pasted.
+pub fn paragraph<'p>(
+    start: &str,
+    parts: impl IntoIterator<Item = &'p str>,
+    indent: usize,
+    width: usize,
+) -> String {
+    let parts: Vec<_> = parts.into_iter().map(|it| it.replace(' ', JOINER)).collect();
+    let indent = " ".repeat(indent);
+    let options =
+        options(width).initial_indent(start).subsequent_indent(&indent).break_words(false);
+    textwrap::fill(&parts.join(" "), options).replace(JOINER, " ") + "\n"
+}
 
 /// Whether every character is one column wide: ASCII, and the symbol for the omitted start of a long log.
 fn is_plain(words: &str) -> bool {
@@ -28,8 +50,7 @@ pub(super) fn columns(words: &str) -> usize {
 pub(super) fn wrap(words: &str, width: usize) -> Vec<Cow<'_, str>> {
     let width = width.max(1);
     if !is_plain(words) {
-        let options = Options::new(width).word_splitter(WordSplitter::NoHyphenation);
-        return textwrap::wrap(words, options);
+        return textwrap::wrap(words, options(width));
     }
     let (mut lines, mut rest) = (Vec::new(), words);
     while let Some(end) = place_after(rest, width) {
@@ -59,8 +80,7 @@ mod tests {
             let letters = [' ', 'a', 'b', 'c', if dice.chance(1, 2) { '…' } else { 'd' }];
             let words: String = (0..length).map(|_| dice.pick(&letters)).collect();
             let width = 1 + dice.below(12) as usize;
-            let options = Options::new(width).word_splitter(WordSplitter::NoHyphenation);
-            let expected = textwrap::wrap(&words, options);
+            let expected = textwrap::wrap(&words, options(width));
             assert_eq!(wrap(&words, width), expected, "{words:?} in {width}");
             assert_eq!(columns(&words), textwrap::core::display_width(&words));
             cut += usize::from(expected.len() > 1);

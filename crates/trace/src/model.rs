@@ -9,7 +9,9 @@ use crate::terms::{PARTS, Terms};
 use highwater_base::text::expected;
 use highwater_engine::model::{Checked, Class, Facts, Identity, Model, Outcome, Words};
 use highwater_engine::panel::{Legend, LogEntry, Look, Looks, Mark, Panel};
+use highwater_engine::result::Cause;
 use highwater_engine::run::{Run, Scenario};
+use highwater_engine::test_scope::{Method, TestScope};
 use highwater_invariants::distributed::{Seen, weak_reads};
 use highwater_invariants::{
     Canonical, Checker, Entry, Event, Evidence, Fact, Findings, GENERAL, INVARIANTS, InvariantId,
@@ -262,8 +264,10 @@ impl Checked for TraceModel {
         Selection::of(&self.properties().into_iter().filter(is_usual).collect::<Vec<_>>())
     }
 
-    fn not_applicable(&self) -> Vec<(&'static str, &'static str)> {
-        self.terms.waivers.iter().map(|&name| (name, "--except")).collect()
+    fn test_scope(&self, _method: Method) -> TestScope {
+        let gaps =
+            self.terms.waivers.iter().map(|&it| Cause::NotApplicable.gap(it).because("--except"));
+        TestScope { gaps: gaps.collect(), ..TestScope::default() }
     }
 
     fn watch(&self, mirror: &Mirror, selection: Selection, _: &mut Findings) -> Checker {

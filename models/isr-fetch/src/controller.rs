@@ -11,13 +11,13 @@ pub struct Controller(Partition);
 impl Node for Controller {
     type Config = Isr;
     type Message = Message;
-    type Disk = ();
+    type Disk = Partition;
 
     const CHOOSES: bool = true;
 
-    fn start(_disk: Option<()>, io: &mut Io<Self>) -> Self {
-        let controller =
-            Self(Partition { epoch: 1, leader: Id::new(0), isr: io.nodes().collect() });
+    fn start(disk: Option<Partition>, io: &mut Io<Self>) -> Self {
+        let first = || Partition { epoch: 1, leader: Id::new(0), isr: io.nodes().collect() };
+        let controller = Self(disk.unwrap_or_else(first));
         controller.announce(io);
         controller
     }
@@ -61,7 +61,10 @@ impl Assigning for Controller {
 }
 
 impl Controller {
+    /// A decision is durable before anyone hears of it, so that no restart can take it back.
     fn announce(&self, io: &mut Io<Self>) {
+        io.save(self.0);
+        io.sync();
         io.broadcast(Message::Assign(self.0));
         io.set_timer("session", 16);
     }

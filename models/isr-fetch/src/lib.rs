@@ -42,7 +42,7 @@ pub fn registration() -> Registration<Nodes<Broker>> {
     const TARGET: &str = "isr_fetch_ops";
     let targets =
         &[FuzzTarget { name: TARGET, quarters: 4, seeds: TARGET, takes_operations: true }];
-    Registration { targets, ..Registration::new(model()) }.with_description(
+    Registration { targets, ..Registration::new(model().built_in()) }.with_description(
         "one partition whose followers fetch, so acknowledgements can be lost or late",
     )
 }

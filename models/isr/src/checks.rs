@@ -1,10 +1,14 @@
 //! Checks, liveness properties, notices and traces of the partition.
 
+use crate::Guard;
+use crate::branch::Branch;
 use crate::{IsrModel, Observed, Offers, Operation, Outcome, Partition};
 use highwater_engine::live::{Fairness, Liveness, Promise, eventually_always, leads_to, weakly};
 use highwater_engine::model;
 use highwater_engine::model::{Checked, Words};
+use highwater_engine::model::{Model, rules_off};
 use highwater_engine::panel::{Notices, Story};
+use highwater_engine::test_scope::{Method, TestScope};
 use highwater_invariants::{
     Canonical, Checker, Event, Evidence, Findings, GENERAL, INVARIANTS, ISR_PROTOCOL, InvariantId,
     Names, Observer, PropertyId, Selection, View, Watch,
@@ -15,6 +19,15 @@ use highwater_trace::Traced;
 // `Extended` forwards each of these methods.
 impl Checked for IsrModel {
     type Ghost = Checker;
+
+    fn test_scope(&self, method: Method) -> TestScope {
+        // An election changes leader and epoch together, so the check of the epoch rejects such a packet first.
+        let is_shadowed =
+            method == Method::Search && !rules_off(self).contains(&Guard::EpochCheck.name());
+        let name = Self::branches()[Branch::NonCurrentLeaderRejected as usize];
+        let unreachable = is_shadowed.then(|| name.into()).into_iter().collect();
+        TestScope { unreachable, ..TestScope::default() }
+    }
 
     fn properties(&self) -> Vec<PropertyId> {
         self.usual().with(InvariantId::AckedByLeader).among(&INVARIANTS).collect()

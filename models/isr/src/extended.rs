@@ -12,6 +12,7 @@ use highwater_engine::panel::{Legend, Notices, Panel, Story};
 use highwater_engine::property::{Listed, Property, PropertyGhost};
 use highwater_engine::run::Scenario;
 use highwater_engine::search::{Sequences, Source};
+use highwater_engine::test_scope::{Method, TestScope};
 use highwater_invariants::{
     Checker, Evidence, Findings, INVARIANT_COUNT, PropertyId, Renaming, Selection, clone_in_place,
 };
@@ -197,6 +198,7 @@ impl<P: IsrProperties> Checked for Extended<P> {
         fn tell_settling(&self, state: &mut Partition, story: &mut Story) -> Option<&'static str>;
         fn tell_recovery(&self, state: &mut Partition, story: &mut Story) -> Option<&'static str>;
         fn explain(&self, evidence: &Evidence) -> String;
+        fn test_scope(&self, method: Method) -> TestScope;
     }
 
     forward! {

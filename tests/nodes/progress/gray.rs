@@ -5,6 +5,7 @@ use super::{Counts, result, with_case, with_short_timers, with_stress};
 use highwater::{nodes::*, prelude::*};
 use highwater_base::dice::{Dice, seeds};
 use highwater_base::test_size::sized;
+use highwater_tests::scope::{Method, topics};
 
 const DEAF: [&str; 2] = ["leader-sends-only", "leader-reaches-only-controller"];
 
@@ -226,7 +227,7 @@ fn a_disk_without_work_is_not_tested() {
 #[test]
 fn a_clean_search_names_the_faults_that_are_not_claimed() {
     let names = |model: Nodes<Replica>| {
-        let open = highwater::model::Checked::left_open(&model, true);
+        let open = topics(&model, Method::Search);
         open.into_iter().map(|(name, _)| name).find(|it| it.starts_with("broken links"))
     };
     let model = || watching(true, true, true, 3);

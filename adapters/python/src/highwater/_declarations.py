@@ -38,10 +38,14 @@ class UnrepeatableError(UsageError):
 
 @dataclass(frozen=True)
 class Rule:
-    """A guard that `--without` disables. With `off`, it is disabled unless `--with` names it."""
+    """A guard that `--without` disables. With `off`, it is disabled unless `--with` names it.
+
+    A `workaround` only hides a known bug, so that a search can find others. `nightly` enables it.
+    """
 
     help: str
     off: bool = False
+    workaround: bool = False
 
 
 @dataclass(frozen=True)

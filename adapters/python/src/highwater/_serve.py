@@ -87,7 +87,7 @@ def serve(
             load, failover and clock resets alone. A replica that defines `view` always claims
             "log". For any other, `[]` asks for the program's own assertions alone.
         excepted: Invariants that do not apply, each with the reason.
-        faults: The default of `--faults`.
+        faults: The default of `--faults`, as in "+lose_disk=1" or "-controller".
         serving_while_down: Claims that clients are served while this many nodes are down.
         clock_drift: Gives nodes clocks, whose speeds differ by up to this percentage.
         files: Divides a replica's disk into two files, which are synced separately.

@@ -13,6 +13,7 @@ use crate::lab::options::{
 };
 use crate::lab::output::{print, print_json, warn_of_overflow};
 use crate::lab::pages::Pages;
+use crate::lab::typed::Typed;
 use crate::lab::workers::{TEAM, WorkerOptions};
 use crate::lab::{Exit, Failed, Lab, interrupt, memory};
 use crate::report::{ExploreReport, Finding, Summary, next_steps, survey, unsaved};
@@ -207,7 +208,7 @@ impl Explore {
         let origin = origin.as_ref();
         let model = resumed::configured(registered.model.for_exploration(), origin, given)?;
         if self.any_network {
-            return self.prove(&model);
+            return self.prove(&model, &given.typed);
         }
         obstacle(&model).map_or(Ok(()), |why| Err(Failed::from(why)))?;
         require_offered(&model, self.operations.as_deref())?;
@@ -254,11 +255,15 @@ impl Explore {
             exploration.reduction =
                 Some(reduction.map_err(|why| Failed::from(format!("--por: {why}")))?);
         }
-        self.run_and_print(&exploration)
+        self.run_and_print(&exploration, &given.typed)
     }
 
     /// Explores, and prints the result.
-    fn run_and_print<M: Checked>(&self, exploration: &Exploration<'_, M>) -> Result<Exit, Failed> {
+    fn run_and_print<M: Checked>(
+        &self,
+        exploration: &Exploration<'_, M>,
+        options: &Typed,
+    ) -> Result<Exit, Failed> {
         require_writable(&self.out)?;
         Pages::require_folder(self.html.as_deref(), "explore.html")?;
         interrupt::listen()?;
@@ -279,20 +284,14 @@ impl Explore {
             interrupt::is_requested() || explored.extent == Extent::Interrupted && is_in_time;
         let report = ExploreReport::of(exploration, &explored, was_stopped);
         if self.team.is_first() {
-            self.tell(&report, &explored, started.elapsed())?;
+            self.tell(&report, &explored, started.elapsed(), options)?;
             if report.is_clean() {
                 warn_of_overflow(exploration.model, self.json)?;
             }
         } else {
             eprintln!("done: process 0 prints the result");
         }
-        Ok(match explored.extent {
-            _ if explored.unsound.is_some() => Exit::Nondeterministic,
-            _ if report.is_violated() => Exit::Violated,
-            Extent::Interrupted if was_stopped => Exit::Interrupted,
-            _ if report.is_clean() => Exit::Clean,
-            _ => Exit::Undecided,
-        })
+        Ok(report.result().verdict().into())
     }
 
     /// Explores on the threads of this process alone.
@@ -343,10 +342,11 @@ impl Explore {
         report: &ExploreReport<'_, M>,
         explored: &Explored<M>,
         time: Duration,
+        options: &Typed,
     ) -> Result<(), Failed> {
         // Findings are shown even if they cannot be saved.
         let seconds = time.as_secs_f64();
-        let saved = self.save(report.findings(), &|pages| report.html(pages, seconds));
+        let saved = self.save(report.findings(), &|pages| report.html(pages, seconds, options));
         let files = saved.as_deref().unwrap_or_default();
         let rate = explored.distinct() as f64 / seconds;
         if self.json {
@@ -355,7 +355,7 @@ impl Explore {
             json["timing"] = serde_json::json!({"seconds": seconds, "states_per_second": rate});
             print_json(&json)?;
         } else {
-            let summary = report.summary(Some(seconds));
+            let summary = report.summary(Some(seconds), options);
             self.print(&report.runs_in_words(), &summary, report.findings(), files)?;
         }
         saved.map(drop)

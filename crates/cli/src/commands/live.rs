@@ -6,14 +6,14 @@ use crate::lab::help::{BOUNDS, WHAT};
 use crate::lab::options::{ModelArguments, require_no_second_phase, require_writable, thread_pool};
 use crate::lab::output::{print, print_json, warn_of_overflow};
 use crate::lab::{Exit, Failed, Lab, interrupt, parse};
-use crate::report::{UNBOUNDED, fixed_in_words};
+use crate::report::{UNBOUNDED, add_why_undecided, fixed_in_words};
 use clap::Args;
 use highwater_base::files::save_beside;
 use highwater_base::text::expected;
-use highwater_base::verdict::{CLEAN, UNDECIDED};
 use highwater_engine::explore::{Origin, obstacle};
 use highwater_engine::live::{Ended, Hunt, Kept};
 use highwater_engine::model::Checked;
+use highwater_engine::result::{Cause, CheckResult, Verdict};
 use highwater_registry::{LivenessChecks, Registration};
 use indicatif::ProgressBar;
 use serde_json::{Value, json};
@@ -111,7 +111,7 @@ impl Live {
         } else {
             self.visit(registered, living, given, &progress)?
         };
-        if verdict == CLEAN {
+        if verdict == Verdict::Clean {
             warn_of_overflow(&registered.model, self.json)?;
         }
         if let Some(out) = &self.out {
@@ -120,10 +120,7 @@ impl Live {
                     .map_err(|error| Failed::from(format!("{}: {error}", out.display())))?;
             }
         }
-        Ok(match Exit::of_verdict(verdict) {
-            Exit::Clean | Exit::Undecided if interrupt::is_requested() => Exit::Interrupted,
-            exit => exit,
-        })
+        Ok(verdict.into())
     }
 
     /// Visits all states.
@@ -168,10 +165,17 @@ impl Live {
             Ok(report) => report,
             Err(Ended::Checkpoint(error)) => return Err(unusable(&error)),
             Err(ended @ Ended::Early(states)) => {
-                let json = json!({"verdict": UNDECIDED, "states_found": states});
-                let text = format!("{UNBOUNDED}\nundecided: {ended}; {}\n", self.resume_hint());
-                self.say(&text, &json)?;
-                return Ok((Vec::new(), UNDECIDED));
+                let gaps = vec![Cause::Unfinished.gap(ended.to_string())];
+                let result = CheckResult {
+                    gaps,
+                    is_interrupted: interrupt::is_requested(),
+                    ..CheckResult::default()
+                };
+                let verdict = result.verdict();
+                let json = json!({"verdict": verdict, "states_found": states});
+                let text = format!("{UNBOUNDED}\n{verdict}: {ended}; {}\n", self.resume_hint());
+                self.say(&text, json, &result)?;
+                return Ok((Vec::new(), verdict));
             }
         };
         let mut text = report.to_text();
@@ -184,8 +188,7 @@ impl Live {
         if report.is_ended() {
             text += &format!("stopped before every property was decided; {}\n", self.resume_hint());
         }
-        self.say(&text, &json)?;
-        let verdict = report.verdict();
+        let verdict = self.say(&text, json, &report.result())?;
         Ok((report.promises, verdict))
     }
 
@@ -222,8 +225,7 @@ impl Live {
         let mut json = hunted.to_json();
         json["fixed"] = model.fixed_parameters().to_json().into();
         let text = format!("{}{}\n", hunted.to_text().trim_end(), fixed_in_words(&json["fixed"]));
-        self.say(&text, &json)?;
-        let verdict = hunted.verdict();
+        let verdict = self.say(&text, json, &hunted.result())?;
         Ok((hunted.promises, verdict))
     }
 
@@ -251,13 +253,20 @@ impl Live {
         Err(Failed::from(format!("--fair: unknown condition {unknown:?}; {expected}")))
     }
 
-    fn say(&self, text: &str, json: &Value) -> Result<(), Failed> {
-        if self.json { print_json(json) } else { print(text) }
+    /// Prints a result, and returns its verdict.
+    fn say(&self, text: &str, mut json: Value, result: &CheckResult) -> Result<Verdict, Failed> {
+        add_why_undecided(&mut json, result);
+        if self.json {
+            print_json(&json)?
+        } else {
+            print(text)?
+        }
+        Ok(result.verdict())
     }
 }
 
 /// The result of each liveness property, and the overall verdict.
-type Verdicts = (Vec<Kept>, &'static str);
+type Verdicts = (Vec<Kept>, Verdict);
 
 fn may_go_on(end: Option<Instant>) -> bool {
     !interrupt::is_requested() && end.is_none_or(|end| Instant::now() < end)

@@ -17,6 +17,7 @@ use clap::Args;
 use configuration::Configuration;
 use highwater_base::stop;
 use highwater_engine::model::{Model, rules_off};
+use highwater_engine::result::Verdict;
 use highwater_engine::watch::{self, Unfinished};
 use highwater_registry::Registration;
 use highwater_registry::any::AnyModel;
@@ -37,7 +38,7 @@ fuzz targets. Searches get half of --for, or all if nothing is fuzzed; regressio
 Rules without a stored counterexample take at most --for again (at least 10s). After a finding, the search for hidden causes takes at most a quarter of --for instead (at least
 5s), and shrinking --shrink-for. Building fuzz targets takes extra time. A stage that has nothing to check is left out.
 
-It checks the variant with all rules. If that has smaller bounds than `search`, it searches with both.
+It checks the corrected variant of a built-in model, and a program with its own rules and its workarounds. If that has smaller bounds than `search`, it searches with both.
 
 --out receives summary.md, summary.json (highwater-nightly/1), index.html, findings/ with a scenario for each distinct
 violation, the logs of the fuzz targets, and artifacts/ of libFuzzer. A violation is saved at once, and the summaries say
@@ -140,7 +141,7 @@ impl Nightly {
         summaries.require_places()?;
         let fuzz = FuzzPlan { project: fuzz_dir.into(), corpora: fuzz_dir.join("corpus") };
         let plan = Plan {
-            must_be_clean: rules_off(model).is_empty()
+            must_be_clean: rules_off(model) == rules_off(&registered.strict)
                 && model.title() == registered.strict.title(),
             model: model.clone(),
             sequences: &registered.sequences,
@@ -289,6 +290,6 @@ impl Nightly {
                 warn_of_overflow(journal.widest(), false)?;
             }
         }
-        Ok(result.verdict.into())
+        Ok(Verdict::from(result.verdict).into())
     }
 }

@@ -18,7 +18,6 @@ use highwater_base::page::PAGE;
 use highwater_base::parallel::lock;
 use highwater_base::stop;
 use highwater_base::text::{shell_quoted, typed};
-use highwater_base::verdict::VIOLATED;
 use highwater_engine::scenario::{Expectation, text_in};
 use highwater_engine::watch::rescuing;
 use highwater_render::with_story;
@@ -35,7 +34,7 @@ use std::sync::Mutex;
 #[derive(Args, Debug)]
 #[command(after_help = "\
 Exit code 0 if the run is as the scenario expects (clean, if it expects nothing), 1 if not, 2 if a file is not a
-scenario, 3 if a limit ended the run, the expected invariant was not checked, or a run that expects to be clean has all its
+scenario, 3 if a limit ended the run or kept its liveness test from being judged, the expected invariant was not checked, or a run that expects to be clean has all its
 operations refused. For several files, 1 overrides 3.
 With --regression, --variant, --with or --without, a run is expected to be clean, whatever its file says.
 
@@ -177,12 +176,13 @@ impl Replay {
             let (file, scenario) = (input::name(path), &ruled.file);
             let selection =
                 self.invariants.selection(&scenario.scenario.model, scenario.usual())?;
-            let picture = if self.rules.are_given() {
+            let mut picture = if self.rules.are_given() {
                 ruled.require_finite(file)?;
                 ruled.picture(file, selection)
             } else {
                 Picture::checking(scenario, selection).in_file(file)
             };
+            picture.shows_all_phases = self.trace && picture.violations.is_empty();
             if picture.violations.is_empty() {
                 require_sound_program(file)?;
             }
@@ -225,7 +225,7 @@ impl Replay {
         if !matches!(scenario.expectation, Some(Expectation::Violated { .. })) {
             return String::new();
         }
-        if picture.verdict == VIOLATED {
+        if !picture.violations.is_empty() {
             let is_as_saved = !self.rules.are_given();
             return if is_as_saved {
                 next_steps(scenario, picture, file, file)

@@ -11,7 +11,6 @@ mod rescue;
 mod run;
 mod sequences;
 mod sighted;
-mod undecided;
 
 use crate::lab::certify::CertifyOptions;
 use crate::lab::help::{BOUNDS, OUTPUT, WHAT};
@@ -45,8 +44,8 @@ Stops once it has met a violation. It shrinks the gravest one, shows it, and wri
 states within bounds. An invariant that no sequence exercised is reported as NOT TESTED.
 
 Exit code 0 if nothing was found, 1 if an invariant is violated, 2 for bad input, 3 if the search was
-undecided (no invariant is checked, every operation was refused, a limit of the checker, or --require-coverage is not
-met), 4 if the model is not deterministic, 130 if interrupted before anything was found.
+undecided (no invariant is checked, or none was tested, a limit has ended a run or kept a claim from being judged, or
+--require-coverage is not met), 4 if the model is not deterministic, 130 if interrupted before anything was found.
 
 Examples:
   highwater search
@@ -126,7 +125,7 @@ pub(crate) struct Search {
     #[arg(long, help_heading = OUTPUT, conflicts_with_all = ["json", "calibrate"])]
     show_coverage: bool,
 
-    /// Exit with 3 if a checked invariant or a claimed fault is NOT TESTED
+    /// Be undecided if a checked invariant, a claim or a claimed fault is NOT TESTED
     #[arg(long, help_heading = OUTPUT)]
     require_coverage: bool,
 
@@ -164,6 +163,7 @@ impl Search {
         SearchRun {
             source_of: &|model| self.drawn.length.source(registered, model, options.clone()).0,
             search: self,
+            typed: &given.typed,
             source: Arc::new(source),
             lengths,
             sighted: Arc::new(sighted::UnshrunkRuns::new(self)),

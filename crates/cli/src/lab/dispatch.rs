@@ -19,6 +19,7 @@ use crate::lab::any::AnyRegistration;
 use crate::lab::options::{Base, ModelArguments, ModelOption, draws, options, with_model_options};
 use crate::lab::parse::with_whole_lists;
 use crate::lab::registry::AnyCommand;
+use crate::lab::typed::Typed;
 use crate::lab::{Exit, Failed, Lab, features};
 use clap::error::ErrorKind;
 use clap::{ArgMatches, Args, Command, FromArgMatches};
@@ -198,6 +199,9 @@ pub(crate) fn run(lab: &Lab, arguments: Vec<OsString>) -> Result<Exit, Failed> {
     // Model options belong to the innermost command.
     let (innermost, its_matches) = matches.subcommand().unwrap_or((name, matches));
     let mut given = ModelArguments::of(its_matches, &options);
+    if let Some(command) = command.find_subcommand(name) {
+        given.typed = Typed::of(command, matches, &options);
+    }
     if name != "report" && draws(innermost) {
         given = given.for_sequences(lab)?;
     }

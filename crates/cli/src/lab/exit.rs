@@ -1,7 +1,7 @@
 //! Exit codes and fatal errors.
 
-use crate::report::{NightlyVerdict, SearchVerdict};
 use highwater_base::verdict::{CLEAN, NONDETERMINISTIC, VIOLATED};
+use highwater_engine::result::Verdict;
 use std::fmt;
 use std::process::ExitCode;
 
@@ -30,7 +30,7 @@ impl Exit {
         if self.gravity() < other.gravity() { other } else { self }
     }
 
-    /// The exit code for the verdict of a public report.
+    /// The exit code for a verdict on the files of a real system.
     pub(crate) fn of_verdict(verdict: &str) -> Self {
         match verdict {
             CLEAN => Self::Clean,
@@ -73,25 +73,14 @@ impl Exit {
     }
 }
 
-impl From<SearchVerdict> for Exit {
-    fn from(verdict: SearchVerdict) -> Self {
+impl From<Verdict> for Exit {
+    fn from(verdict: Verdict) -> Self {
         match verdict {
-            SearchVerdict::Clean => Self::Clean,
-            SearchVerdict::Undecided => Self::Undecided,
-            SearchVerdict::Interrupted => Self::Interrupted,
-            SearchVerdict::Violated => Self::Violated,
-            SearchVerdict::Nondeterministic => Self::Nondeterministic,
-        }
-    }
-}
-
-impl From<NightlyVerdict> for Exit {
-    fn from(verdict: NightlyVerdict) -> Self {
-        match verdict {
-            NightlyVerdict::Clean => Self::Clean,
-            NightlyVerdict::Incomplete => Self::Undecided,
-            NightlyVerdict::Interrupted => Self::Interrupted,
-            NightlyVerdict::Violated => Self::Violated,
+            Verdict::Clean => Self::Clean,
+            Verdict::Undecided => Self::Undecided,
+            Verdict::Interrupted => Self::Interrupted,
+            Verdict::Violated => Self::Violated,
+            Verdict::Nondeterministic => Self::Nondeterministic,
         }
     }
 }

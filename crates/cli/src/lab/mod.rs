@@ -18,6 +18,7 @@ pub(crate) mod registry;
 pub(crate) mod regressions;
 pub(crate) mod rules;
 pub(crate) mod start;
+pub(crate) mod typed;
 pub(crate) mod workers;
 
 pub use exit::{Exit, Failed};

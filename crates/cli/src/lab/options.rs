@@ -3,6 +3,7 @@
 use crate::lab::any::AnyRegistration;
 use crate::lab::help::WHAT;
 use crate::lab::rules::require_apart;
+use crate::lab::typed::Typed;
 use crate::lab::{Failed, Lab, parse};
 use clap::{Arg, ArgAction, ArgMatches, Args};
 use highwater_base::text::{expected, harmless};
@@ -78,6 +79,8 @@ pub(crate) struct ModelArguments {
     pub(crate) parameters: Vec<(String, String)>,
     /// Whether the command draws the other parameters.
     pub(crate) draws: bool,
+    /// All options of the command.
+    pub(crate) typed: Typed,
 }
 
 const MODEL: &str = "model";
@@ -85,6 +88,8 @@ const WITH: &str = "with";
 /// Differs from the id of any parameter.
 const WITH_ID: &str = "with rules";
 const WITHOUT: &str = "without";
+/// The parameter whose lists add up, so that several remedies of one report can be pasted.
+const FAULTS: &str = "faults";
 
 /// The parameters of all models as options; with help for one model, if `shown` names one.
 pub(crate) fn options(lab: &Lab, shown: Option<&str>) -> Vec<ModelOption> {
@@ -198,6 +203,11 @@ pub(crate) fn with_model_options(
             .allow_negative_numbers(true)
             .hide(option.help.is_none())
             .hide_possible_values(true);
+        let arg = if name == FAULTS {
+            arg.action(ArgAction::Append).allow_hyphen_values(true)
+        } else {
+            arg
+        };
         // Clap refuses other values, and lists the choices.
         let choices = choices(options, name);
         let arg = if choices.is_empty() { arg } else { arg.value_parser(choices) };
@@ -233,7 +243,9 @@ fn choices(options: &[ModelOption], name: &str) -> Vec<&'static str> {
 impl ModelArguments {
     /// Collects the user's options.
     pub(crate) fn of(matches: &ArgMatches, options: &[ModelOption]) -> Self {
-        let text = |id: &str| matches.try_get_one::<String>(id).ok().flatten().cloned();
+        let text = |id: &str| {
+            Some(matches.try_get_many::<String>(id).ok()??.cloned().collect::<Vec<_>>().join(","))
+        };
         let rules = |id| matches.try_get_many::<String>(id).ok().flatten().into_iter().flatten();
         let mut parameters: Vec<(String, String)> = Vec::new();
         for ModelOption { name, .. } in options {
@@ -248,6 +260,7 @@ impl ModelArguments {
             without: rules(WITHOUT).cloned().collect(),
             parameters,
             draws: false,
+            typed: Typed::default(),
         }
     }
 

@@ -7,8 +7,10 @@ use crate::regression::{Regression, Suite, scenarios_in};
 use crate::report::Coverage;
 use anstream::adapter::strip_str;
 use highwater_engine::model::{Checked, Model};
+use highwater_engine::result::{CheckResult, Verdict};
 use highwater_engine::search::SequenceOptions;
 use highwater_render::{Picture, TEXT_WIDTH};
+use serde_json::Value;
 use std::collections::BTreeMap;
 use std::path::Path;
 
@@ -17,7 +19,7 @@ impl Lab {
     /// shrunk, and saved in `folder` as a scenario file.
     ///
     /// # Panics
-    /// If a property is violated or was never tested, if no operation was applied or every run reached a limit, if a
+    /// If a property is violated or was never tested, if no operation was applied or a run reached a limit, if a
     /// model is faulty, or if there is no model.
     #[track_caller]
     pub fn check_search(&self, sequences: u64, folder: impl AsRef<Path>) {
@@ -33,14 +35,13 @@ impl Lab {
             };
             let (title, min, max) = (model.title(), lengths.start(), lengths.end());
             assert!(!model.usual().is_empty(), "{title} has no property to check");
-            assert!(tally.halted < tally.sequences, "a limit of {title} ended every sequence");
             let coverage = Coverage::of(model, &tally, model.usual());
-            let mut untested = coverage.not_covered();
-            untested.extend(coverage.unmet_claims(|_| true));
+            let untested = [coverage.untested_of(&Value::Null), coverage.unmet_claims()].concat();
+            let result = CheckResult { requires_coverage: true, ..coverage.result(&untested) };
+            let gaps: String = result.why_undecided().iter().map(|it| format!("\n{it}")).collect();
             assert!(
-                untested.is_empty(),
-                "{title}: NOT TESTED in {sequences} sequences, lengths {min} to {max}: {}",
-                untested.join(", ")
+                result.verdict() == Verdict::Clean,
+                "{title} is undecided after {sequences} sequences, lengths {min} to {max}:{gaps}"
             );
         }
     }

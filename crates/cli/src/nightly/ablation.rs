@@ -1,7 +1,7 @@
 //! Checks that disabling any rule leads to a violation: in a stored scenario, or else in a search.
 
 use super::journal::Journal;
-use crate::report::{Ending, NightlyFinding, PARTLY};
+use crate::report::{Ending, NightlyFinding, Stage};
 use highwater_base::stop;
 use highwater_base::text::published;
 use highwater_engine::model::{Checked, Rule, Scope, ablated, rules_off, rules_on};
@@ -21,15 +21,15 @@ const SEQUENCES_MAX: u64 = 5 * SEQUENCES_MIN;
 const TIME_MIN: Duration = Duration::from_secs(10);
 
 /// Disables each rule in turn.
-pub(super) fn run<M: Checked>(journal: &Journal<'_, M>) -> (Ending, String) {
+pub(super) fn run<M: Checked>(journal: &Journal<'_, M>) -> Stage {
     let plan = journal.plan;
     if plan.shard.0 != 1 {
-        return (Ending::LeftOut, "the first shard runs this stage for all shards".into());
+        return (Ending::LeftOut, "the first shard runs this stage for all shards".into()).into();
     }
     if !plan.must_be_clean || !journal.state().saved.is_empty() {
         let why =
             format!("{} is not clean itself, so ablation would show nothing", plan.model.title());
-        return (Ending::LeftOut, why);
+        return (Ending::LeftOut, why).into();
     }
     let (workarounds, rules): (Vec<_>, Vec<_>) =
         rules_on(&plan.model).into_iter().partition(Rule::is_workaround);
@@ -38,7 +38,7 @@ pub(super) fn run<M: Checked>(journal: &Journal<'_, M>) -> (Ending, String) {
         names => format!("; workarounds stay on: {names}"),
     };
     if rules.is_empty() {
-        return (Ending::LeftOut, format!("the model has no rules to disable{workarounds}"));
+        return (Ending::LeftOut, format!("the model has no rules to disable{workarounds}")).into();
     }
     let (stored, mut searches) = ((journal.plan.stored)(), Vec::new());
     for rule in &rules {
@@ -47,7 +47,7 @@ pub(super) fn run<M: Checked>(journal: &Journal<'_, M>) -> (Ending, String) {
             Err(bad) => {
                 let why =
                     format!("without {} it cannot be configured: {}", rule.name(), bad.reason);
-                return (Ending::NotRun, why);
+                return (Ending::NotRun, why).into();
             }
         };
         if !stored.iter().any(|it| shows_need(it, rule, &plan.model)) {
@@ -59,7 +59,7 @@ pub(super) fn run<M: Checked>(journal: &Journal<'_, M>) -> (Ending, String) {
     let replayed = rules.len() - searches.len();
     let caught = replayed + take_turns(journal, &mut searches);
     if !searches.is_empty() && !(journal.proceed)() {
-        return (Ending::Interrupted, format!("{caught} rules caught so far"));
+        return (Ending::Interrupted, format!("{caught} rules caught so far")).into();
     }
     let mut did = format!("{caught} of {} rules caught", rules.len());
     if replayed > 0 {
@@ -83,12 +83,16 @@ pub(super) fn run<M: Checked>(journal: &Journal<'_, M>) -> (Ending, String) {
         }
     }
     if out_of_time.is_empty() {
-        return (ending, did);
+        return (ending, did).into();
     }
     let remedy = "raise --for, or store their runs with `ablate --out corpus/regressions`";
     let names = out_of_time.join(", ");
-    let mark = if ending == Ending::Ran { PARTLY } else { "; " };
-    (ending, format!("{did}{mark}time ran out for {names}; {remedy}"))
+    let left_out = format!("time ran out for {names}; {remedy}");
+    if ending == Ending::Ran {
+        Stage::from((ending, did)).leaving_out(&[left_out])
+    } else {
+        (ending, format!("{did}; {left_out}")).into()
+    }
 }
 
 /// Whether the model is of real code, for which each sequence draws a seed.

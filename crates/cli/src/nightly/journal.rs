@@ -5,14 +5,15 @@ use super::plan::Plan;
 use super::saved::SavedRuns;
 use super::sighted::Search;
 use crate::report::{
-    Coverage, Ending, Example, Limitations, NIGHTLY_FORMAT, NightlyFinding, NightlyResult,
-    NightlyVerdict, Searched, Stage, Symptoms,
+    Coverage, Ending, Example, NIGHTLY_FORMAT, NightlyFinding, NightlyResult, NightlyVerdict,
+    Searched, Stage, Symptoms,
 };
 use highwater_base::own_files::cannot_write;
 use highwater_base::parallel::lock;
 use highwater_base::stop;
 use highwater_engine::model::Checked;
 use highwater_engine::search::Tally;
+use highwater_engine::test_scope::{Method, TestScope};
 use highwater_engine::watch::Sightings;
 use std::collections::BTreeSet;
 use std::fmt::Display;
@@ -24,7 +25,7 @@ use std::time::Instant;
 pub(crate) struct Journal<'p, M: Checked> {
     pub(super) plan: &'p Plan<'p, M>,
     pub(super) proceed: &'p (dyn Fn() -> bool + Sync),
-    limitations: Limitations,
+    scope: TestScope,
     /// No step of the model runs under this lock, because a step may never end.
     state: Mutex<State<M>>,
 }
@@ -42,6 +43,8 @@ pub(super) struct State<M: Checked> {
     pub(super) tally: Tally,
     /// What the searches that have ended have seen.
     pub(super) sightings: Vec<Sightings>,
+    /// The first run that has reached a limit, in words.
+    pub(super) undecided: Option<String>,
     /// The errors of files that could not be written.
     unwritten: BTreeSet<String>,
     has_ended: bool,
@@ -59,11 +62,12 @@ impl<'p, M: Checked> Journal<'p, M> {
             search: None,
             tally: Tally::new::<M>(),
             sightings: Vec::new(),
+            undecided: None,
             unwritten: BTreeSet::new(),
             has_ended: false,
         };
-        let limitations = Limitations::of(plan.widest());
-        let journal = Self { plan, proceed, limitations, state: Mutex::new(state) };
+        let scope = plan.widest().test_scope(Method::Search);
+        let journal = Self { plan, proceed, scope, state: Mutex::new(state) };
         journal.change(|_| ());
         journal
     }
@@ -101,20 +105,21 @@ impl<'p, M: Checked> Journal<'p, M> {
     }
 
     /// Runs a stage, and notes how it ended and how long it took.
-    pub(super) fn stage(&self, name: &str, run: impl FnOnce() -> (Ending, String)) {
+    pub(super) fn stage<S: Into<Stage>>(&self, name: &str, run: impl FnOnce() -> S) {
         if stop::failure().is_some() {
             return;
         }
         self.begin(name);
         let started = Instant::now();
-        let (ending, did) = if (self.proceed)() {
-            let cut_off = || (Ending::Interrupted, "stopped in the middle of a run".into());
-            stop::attempt_with_overtime(run).unwrap_or_else(cut_off)
+        let interrupted = |when: &str| Stage::from((Ending::Interrupted, when.to_owned()));
+        let stage = if (self.proceed)() {
+            stop::attempt_with_overtime(run)
+                .map_or_else(|| interrupted("stopped in the middle of a run"), S::into)
         } else {
-            (Ending::Interrupted, "stopped before it began".into())
+            interrupted("stopped before it began")
         };
         let seconds = started.elapsed().as_secs_f64();
-        self.state().stages.push(Stage { name: name.into(), ending, did, seconds });
+        self.state().stages.push(Stage { name: name.into(), seconds, ..stage });
     }
 
     /// The ending of a stage that runs until it is stopped: by its time limit (`Ran`) or by the user (`Interrupted`).
@@ -149,6 +154,7 @@ impl<'p, M: Checked> Journal<'p, M> {
     fn result(&self, state: &State<M>) -> NightlyResult {
         let (plan, model, mut stages) = (self.plan, self.widest(), state.stages.clone());
         stages.extend(state.unwritten.iter().map(|why| Stage::not_run("files", why)));
+        stages.extend(state.undecided.iter().map(|why| Stage::not_run("rest of a run", why)));
         if let Some(why) = stop::failure() {
             let why = why.lines().next().unwrap_or_default();
             stages
@@ -159,11 +165,12 @@ impl<'p, M: Checked> Journal<'p, M> {
                 "this stage has not ended: the nightly run is running, was killed, or has failed";
             stages.push(Stage::not_run(&state.running.0, why));
         }
-        let coverage = Coverage::within(model, &state.tally, model.usual(), &self.limitations)
+        let coverage = Coverage::within(model, &state.tally, model.usual(), self.scope.clone())
             .with_remedies(|counter| state.sightings.iter().find_map(|it| it.remedy(counter)));
         let mut result = NightlyResult {
             format: NIGHTLY_FORMAT.into(),
             verdict: NightlyVerdict::Incomplete,
+            why_undecided: Vec::new(),
             variant: plan.model.title(),
             seed: plan.seed,
             shards: vec![[plan.shard.0, plan.shard.1]],

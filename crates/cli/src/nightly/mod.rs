@@ -84,7 +84,7 @@ impl<M: Checked> Journal<'_, M> {
             started.elapsed().as_secs_f64(),
         );
         let ending = if stop::is_requested() { Ending::Interrupted } else { Ending::NotRun };
-        self.state().stages.push(Stage { name: name.clone(), ending, did, seconds });
+        self.state().stages.push(Stage { seconds, ..Stage::new(&name, ending, did) });
         self.note(NightlyFinding::unfinished(step, run, &name));
     }
 

@@ -3,7 +3,7 @@
 use super::journal::Journal;
 use crate::lab::{Exit, Failed};
 use crate::regression::{Regression, Suite};
-use crate::report::{Ending, NightlyFinding, PARTLY, Stage, Symptoms};
+use crate::report::{Ending, NightlyFinding, Stage, Symptoms};
 use highwater_base::files::name_of;
 use highwater_base::text::counted;
 use highwater_engine::model::Checked;
@@ -18,10 +18,10 @@ pub(super) fn run<M: Checked>(
     journal: &Journal<'_, M>,
     suite: &Suite<'_>,
     time: Duration,
-) -> (Ending, String) {
+) -> Stage {
     let files = suite.files;
     if files.is_empty() {
-        return (Ending::LeftOut, "the folder has no scenario file".into());
+        return (Ending::LeftOut, "the folder has no scenario file".into()).into();
     }
     let (mut tests, mut errors) = (BTreeMap::new(), Vec::new());
     let mut on_result = |index, result: Result<Regression, Failed>| {
@@ -41,7 +41,8 @@ pub(super) fn run<M: Checked>(
     let tests: Vec<_> = tests.into_values().collect();
     let ended = |exit| tests.iter().filter(move |test| test.exit() == exit);
     let (passed, all) = (ended(Exit::Clean).count(), counted(files.len() as u64, "scenario"));
-    let mut did = format!("{passed} of {all} passed");
+    let brief = format!("{passed} of {all} passed");
+    let mut did = brief.clone();
     for (what, exit) in [("failed", Exit::Violated), ("undecided", Exit::Undecided)] {
         let names: Vec<_> = ended(exit).map(name).collect();
         if !names.is_empty() {
@@ -58,11 +59,9 @@ pub(super) fn run<M: Checked>(
         let checks = test.not_judged().into_iter();
         left_out.extend(checks.map(|check| format!("{} has not judged {check}", name(test))));
     }
-    if !left_out.is_empty() {
-        did.push_str(&format!("{PARTLY}{}", left_out.join("; ")));
-    }
     let is_decided = errors.is_empty() && ended(Exit::Undecided).count() == 0;
-    (if is_decided { journal.ending() } else { Ending::NotRun }, did)
+    let ending = if is_decided { journal.ending() } else { Ending::NotRun };
+    Stage { brief: Some(brief), ..(ending, did).into() }.leaving_out(&left_out)
 }
 
 fn name(test: &Regression) -> String {

@@ -4,6 +4,7 @@ use super::budget::{Share, quarter_of};
 use super::journal::Journal;
 use super::plan::Plan;
 use super::sighted::Search;
+use crate::report::save_undecided;
 use crate::report::{Ending, HIDDEN_SEQUENCES, NightlyFinding, worth_shrinking};
 use highwater_base::stop;
 use highwater_base::text::counted;
@@ -189,9 +190,25 @@ fn search_for<M: Checked>(
         let runs = candidates(&results.groups);
         journal.state().backlog.further.extend(runs);
     }
+    save_first_undecided(journal, &search);
     let mut state = journal.state();
     results.groups.iter().for_each(|(target, group)| state.saved.count(target, group.count));
     state.search = None;
     state.sightings.push(search.sightings.clone());
     results
+}
+
+/// Saves the first run of the night that has reached a limit, if this search has it.
+fn save_first_undecided<M: Checked>(journal: &Journal<'_, M>, search: &Search<M>) {
+    let Some(run) = search.sightings.first_undecided() else { return };
+    if journal.state().undecided.is_some() {
+        return;
+    }
+    let saved = save_undecided(&*search.source, search.found(run.sequence), &journal.plan.out);
+    let name = saved.map_or_else(
+        || format!("sequence {} of {}", run.sequence, search.stage),
+        |it| it.map_or_else(|why| format!("a run ({why})"), |file| file.display().to_string()),
+    );
+    let why = run.limit.map_or_default(|it| format!(": {it}"));
+    journal.state().undecided = Some(format!("{name} is undecided{why}"));
 }

@@ -112,7 +112,8 @@ impl<M: Checked> Fuzzing<'_, M> {
                 let (ending, did) =
                     fuzzed.unwrap_or_else(|error| (Ending::NotRun, error.to_string()));
                 let seconds = started.elapsed().as_secs_f64();
-                let _ = stages[index].set(Stage { name: name(target), ending, did, seconds });
+                let _ =
+                    stages[index].set(Stage { seconds, ..Stage::new(&name(target), ending, did) });
             }
         };
         parallel::map(workers, |_| work());

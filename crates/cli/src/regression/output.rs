@@ -2,9 +2,9 @@
 
 use super::{Outcome, Regression};
 use crate::lab::Exit;
+use crate::report::add_why_undecided;
 use highwater_base::text::{counted, printable};
 use highwater_engine::run::Phase;
-use highwater_engine::test_scope::NOT_JUDGED;
 use highwater_render::Picture;
 use highwater_render::with_story;
 use serde_json::{Value, json};
@@ -16,7 +16,7 @@ pub(super) fn refused_in(picture: &Picture) -> (usize, usize) {
 }
 
 impl Regression {
-    const fn word(&self) -> &'static str {
+    fn word(&self) -> &'static str {
         match self.exit() {
             Exit::Clean => "passed",
             Exit::Violated => "FAILED",
@@ -24,11 +24,9 @@ impl Regression {
         }
     }
 
-    /// The checks that the saved run has skipped. The test can pass all the same, because a fix may cause that: for
-    /// example, a load beside a long timer counts only if it stalls.
+    /// The checks that the saved run has skipped.
     pub(crate) fn not_judged(&self) -> Vec<&str> {
-        let notices = self.picture.notices.iter();
-        notices.filter_map(|it| it.heading.strip_prefix(NOT_JUDGED)).collect()
+        self.picture.unjudged.iter().map(|it| it.subject.as_str()).collect()
     }
 
     pub(crate) fn reason(&self) -> String {
@@ -47,7 +45,10 @@ impl Regression {
             (Outcome::Endless(promise), _) => {
                 format!("{title} violates {promise}; `live` shows how")
             }
-            (Outcome::Undecided(why), _) => format!("{title} violates nothing, but {why}"),
+            (Outcome::Undecided(gap), _) => {
+                let remedy = gap.remedy.as_ref().map_or_default(|it| format!("\n  {it}"));
+                format!("{title} violates nothing, but {}{remedy}", gap.words())
+            }
             (Outcome::Outdated(command), (refused, all)) => format!(
                 "{title} violates nothing, but {refused} of its {all} operations no longer fit the code, and the \
                  file does not say how long a search for it takes.\n  Renew it, or delete it if this finds nothing:\n  {command}"
@@ -63,7 +64,7 @@ impl Regression {
                     );
                 }
                 for check in self.not_judged() {
-                    text += &format!("\n  {NOT_JUDGED}{check}; so this run may miss its bug");
+                    text += &format!("\n  NOT JUDGED in this run: {check}");
                 }
                 if self.searched > 0 {
                     text += &format!(
@@ -110,7 +111,7 @@ impl Regression {
             Outcome::Moved(picture) => (Some(&picture.file), violated.map(|it| &it.invariant)),
             _ => (None, violated.map(|it| &it.invariant)),
         };
-        json!({
+        let mut json = json!({
             "file": self.picture.file,
             "rules": self.picture.title,
             "result": self.word().to_lowercase(),
@@ -121,6 +122,8 @@ impl Regression {
             "searched_runs": self.searched,
             "moved_to": moved_to,
             "not_judged": self.not_judged(),
-        })
+        });
+        add_why_undecided(&mut json, &self.result());
+        json
     }
 }

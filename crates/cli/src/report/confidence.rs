@@ -39,8 +39,7 @@ impl From<Unseen> for UnseenResult {
 }
 
 impl Confidence {
-    /// The confidence after this number of complete sequences without a violation. `unseen` is the estimate from all
-    /// sequences, including those that a limit ended early.
+    /// The confidence after this number of sequences without a violation.
     pub fn of(clean_sequences: u64, seen: &Seen, unseen: Option<Unseen>) -> Self {
         Self {
             level: CONFIDENCE,
@@ -50,39 +49,25 @@ impl Confidence {
         }
     }
 
-    /// The bound and the estimate, on a line each. `untested` lists invariants to which they do not apply.
-    pub fn text(&self, untested: &[String]) -> String {
-        self.text_for(untested, false)
-    }
-
-    /// Like [`Confidence::text`]. If the behaviours `are_abstract` states, it gives no share of unseen ones: known bugs
+    /// The bound and the estimate. If the behaviours `are_abstract` states, it gives no share of unseen ones: known bugs
     /// hide behind states that have long been seen.
-    pub(crate) fn text_for(&self, untested: &[String], are_abstract: bool) -> String {
+    pub(crate) fn in_words(&self, are_abstract: bool) -> [String; 2] {
         let which = if are_abstract { "the independent" } else { "such" };
-        let mut text = format!(
+        let violating = format!(
             "fewer than {} of {which} sequences violate an invariant ({} % confidence)",
             percent(self.violating_below, f64::ceil),
             self.level * 100.0,
         );
-        if !untested.is_empty() {
-            text.push_str(&format!("; NOT TESTED: {}", untested.join(", ")));
-        }
-        if are_abstract {
+        let unseen = if are_abstract {
             let states = self.behaviours.map_or("over a million abstract states".into(), |it| {
                 counted(it, "abstract state")
             });
-            return text
-                + &format!(
-                    "\n{states} of the cluster reached; a bug that needs a rarer run can remain\n"
-                );
-        }
-        match &self.unseen {
-            Some(unseen) => text.push_str(&format!("\n{}\n", unseen.text())),
-            None => text.push_str(
-                "\nunseen behaviour: unknown, because there were too many behaviours to count\n",
-            ),
-        }
-        text
+            format!("{states} of the cluster reached; a bug that needs a rarer run can remain")
+        } else {
+            let unknown = "unknown, because there were too many behaviours to count";
+            self.unseen.as_ref().map_or(unknown.into(), UnseenResult::text)
+        };
+        [violating, unseen]
     }
 }
 
@@ -96,7 +81,7 @@ impl UnseenResult {
         };
         let more = self.halved_by;
         format!(
-            "unseen behaviour: expected in {share} of further sequences; {more} more sequences would halve this share"
+            "{share} of further sequences would do something that none has done; {more} more would halve this share"
         )
     }
 }
@@ -134,14 +119,13 @@ mod tests {
         let unseen = Unseen { estimate: 0.02, at_least: 0.011, at_most: 0.04, halved_by: 700 };
         let confidence = Confidence::of(1_000, &Seen::default(), Some(unseen));
         assert_eq!(
-            confidence.text(&["recovery".into()]),
-            "fewer than 0.30 % of such sequences violate an invariant (95 % confidence); \
-             NOT TESTED: recovery\n\
-             unseen behaviour: expected in 1.1 % to 4.0 % of further sequences; 700 more sequences would halve this share\n"
+            confidence.in_words(false),
+            [
+                "fewer than 0.30 % of such sequences violate an invariant (95 % confidence)",
+                "1.1 % to 4.0 % of further sequences would do something that none has done; 700 more would halve this share"
+            ]
         );
-        let unknown = Confidence::of(1_000, &Seen::default(), None).text(&[]);
-        assert!(unknown.ends_with(
-            "\nunseen behaviour: unknown, because there were too many behaviours to count\n"
-        ));
+        let [_, unknown] = Confidence::of(1_000, &Seen::default(), None).in_words(false);
+        assert_eq!(unknown, "unknown, because there were too many behaviours to count");
     }
 }

@@ -1,15 +1,18 @@
 //! The verdict of an exploration, and what it has left open.
 
+mod gaps;
 mod json;
 mod text;
 
-pub(super) use json::counterexample_json;
+pub(super) use json::{add_gaps, counterexample_json};
 pub(crate) use text::UNBOUNDED;
 
 use crate::report::Finding;
 use highwater_engine::explore::{Exploration, Explored, Extent};
 use highwater_engine::model::{Checked, Class, Parameter};
+use highwater_engine::result::Verdict;
 use highwater_engine::scenario::ScenarioFile;
+use highwater_engine::test_scope::{Method, TestScope};
 use highwater_types::{PropertyId, Selection};
 
 /// A finished exploration.
@@ -19,6 +22,7 @@ pub struct ExploreReport<'e, M: Checked> {
     explored: &'e Explored<M>,
     findings: Vec<Finding<M>>,
     properties: Vec<PropertyId>,
+    scope: TestScope,
     /// Whether the user stopped it, and not a time limit.
     was_stopped: bool,
 }
@@ -40,6 +44,7 @@ impl<'e, M: Checked> ExploreReport<'e, M> {
             explored,
             findings: findings.map(finding).collect(),
             properties,
+            scope: exploration.model.test_scope(Method::Exploration),
             was_stopped,
         }
     }
@@ -51,23 +56,16 @@ impl<'e, M: Checked> ExploreReport<'e, M> {
 
     /// The verdict, in one word.
     pub fn verdict(&self) -> &'static str {
-        match self.explored.extent {
-            _ if self.explored.unsound.is_some() => "nondeterministic",
-            _ if self.is_violated() => "violated",
-            Extent::Exhausted if self.is_clean() => "exhausted",
-            Extent::Exhausted => "undecided",
-            Extent::Interrupted if self.was_stopped => "interrupted",
-            Extent::AtViolation
-            | Extent::States
-            | Extent::Depth
-            | Extent::Memory
-            | Extent::Interrupted => "budget reached",
+        match self.result().verdict() {
+            Verdict::Clean => "exhausted",
+            Verdict::Undecided if self.explored.extent != Extent::Exhausted => "budget reached",
+            verdict => verdict.word(),
         }
     }
 
     /// Whether all states were checked, and no problem was found.
     pub fn is_clean(&self) -> bool {
-        self.explored.is_clean() && self.not_seen().is_empty() && self.overlooks().is_none()
+        self.result().verdict() == Verdict::Clean
     }
 
     /// The part of the state that the model deliberately omits from its identity.
@@ -194,9 +192,9 @@ impl<'e, M: Checked> ExploreReport<'e, M> {
     }
 }
 
-/// The parameters of a model in words, without the `omitted` ones.
-pub(super) fn configuration_of<M: Checked>(model: &M, omitted: &[&str]) -> String {
-    let is_told = |one: &Parameter<M>| one.is_told(model) && !omitted.contains(&one.name());
+/// The parameters of a model in words, without those that are omitted.
+pub(super) fn configuration_of<M: Checked>(model: &M, is_omitted: &dyn Fn(&str) -> bool) -> String {
+    let is_told = |one: &Parameter<M>| one.is_told(model) && !is_omitted(one.name());
     let words = |one: Parameter<M>| format!("{} {}", one.heading(), one.in_words(model));
     model.own_parameters().into_iter().filter(is_told).map(words).collect::<Vec<_>>().join(", ")
 }

@@ -3,6 +3,7 @@
 use crate::report::coverage::{Coverage, NOT_APPLICABLE, REMEDIES, TEST_SCOPE};
 use crate::report::search::{GroupResult, SearchResult};
 use highwater_base::sort;
+use highwater_engine::result::{Cause, Verdict};
 use highwater_engine::run::Phase;
 use highwater_engine::scenario::ScenarioError;
 use highwater_engine::search::CANDIDATES_MAX;
@@ -32,6 +33,14 @@ pub fn merge(
             return Err(format!("{file}: at {json_path}: {reason}"));
         }
     }
+    for (file, shard) in &mut shards {
+        // The counts of the whole search may close the other gaps of a shard.
+        if shard.verdict == Verdict::Undecided && shard.check_result().verdict() == Verdict::Clean {
+            shard
+                .unfinished
+                .push(Cause::Unfinished.gap(format!("a sequence of {file} has no verdict")));
+        }
+    }
     sort::by_key(&mut shards, |(_, shard)| shard.ranges.first().copied());
     let mut shards = shards.into_iter();
     let Some((first, mut whole)) = shards.next() else {
@@ -46,6 +55,11 @@ pub fn merge(
         add(&mut whole, &before, shard, &file)?;
         before = file;
     }
+    whole.unfinished.extend(
+        whole
+            .missing()
+            .map(|it| Cause::Unfinished.gap(it).closed_by("merge the missing shards too")),
+    );
     whole.conclude();
     Ok(whole)
 }
@@ -99,8 +113,14 @@ fn add(
     let sum = |one: u64, two: u64, what| one.checked_add(two).ok_or_else(|| too_large(what));
     whole.sequences = sum(whole.sequences, shard.sequences, "sequences")?;
     whole.operations = sum(whole.operations, shard.operations, "operations")?;
-    // The most severe verdict is that of the whole search.
-    whole.verdict = whole.verdict.max(shard.verdict);
+    // The counts do not show these two verdicts.
+    for verdict in [Verdict::Nondeterministic, Verdict::Interrupted] {
+        if [whole.verdict, shard.verdict].contains(&verdict) {
+            whole.verdict = verdict;
+            break;
+        }
+    }
+    whole.unfinished.extend(shard.unfinished);
     // The total is unknown if it is missing in one shard.
     whole.seen = whole.seen.take().zip(shard.seen).map(|(mut seen, other)| {
         seen.add(&other);

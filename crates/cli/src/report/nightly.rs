@@ -6,6 +6,7 @@ use crate::report::{
 };
 use highwater_base::sort;
 use highwater_base::text::counted;
+use highwater_engine::result::{Cause, Gap};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
@@ -21,9 +22,12 @@ const SHARDS_MAX: u64 = 1_000;
 pub struct NightlyResult {
     /// `NIGHTLY_FORMAT`.
     pub format: String,
-    /// `violated` if there are findings other than a step that has not ended; `interrupted`; `incomplete` if a stage
-    /// did not run or an invariant was not tested, and as long as the run has not ended; else `clean`.
+    /// `violated` if there are findings other than a step that has not ended; `interrupted`; `incomplete` if a gap
+    /// rules out `clean`, and as long as the run has not ended; else `clean`.
     pub verdict: NightlyVerdict,
+    /// The gaps that have made it `incomplete`.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub why_undecided: Vec<Gap>,
     /// The variant of the model.
     pub variant: String,
     /// The seed of all sequences.
@@ -70,6 +74,12 @@ pub struct Stage {
     pub did: String,
     /// How long it took; differs from run to run.
     pub seconds: f64,
+    /// The part of `did` that a summary has, if any.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub brief: Option<String>,
+    /// What a stage that ran has left out, if anything.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub left_out: Option<String>,
 }
 
 impl Ending {
@@ -84,8 +94,26 @@ impl Ending {
 }
 
 impl Stage {
+    pub(crate) fn new(name: &str, ending: Ending, did: String) -> Self {
+        Self { name: name.into(), ending, did, seconds: 0.0, brief: None, left_out: None }
+    }
+
+    /// The stage with the parts of its work that it has left out, if there are any.
+    pub(crate) fn leaving_out(mut self, parts: &[String]) -> Self {
+        self.left_out = (!parts.is_empty()).then(|| parts.join("; "));
+        self.did.extend(self.left_out.iter().map(|it| format!("; NOT CHECKED: {it}")));
+        self
+    }
+
     pub(crate) fn not_run(name: &str, why: &str) -> Self {
-        Self { name: name.into(), ending: Ending::NotRun, did: why.into(), seconds: 0.0 }
+        Self::new(name, Ending::NotRun, why.into())
+    }
+}
+
+/// A stage that has yet to get its name and its time.
+impl From<(Ending, String)> for Stage {
+    fn from((ending, did): (Ending, String)) -> Self {
+        Self::new("", ending, did)
     }
 }
 
@@ -174,23 +202,12 @@ impl NightlyResult {
     /// Keeps one finding of each signature, arranges them by cause, the gravest first, and sets the overall verdict.
     pub fn conclude(&mut self) {
         self.arrange();
-        if !self.findings.is_empty() || self.counts().any(|it| !it.undecided().is_empty()) {
+        let result = self.check_result();
+        if !self.findings.is_empty() || result.gaps.iter().any(|it| it.cause == Cause::Limit) {
             self.searched = None;
         }
         self.confidence = self.searched.as_ref().and_then(Searched::confidence);
-        let ended = |ending| self.stages.iter().any(|stage| stage.ending == ending);
-        self.verdict = if self.findings.iter().any(NightlyFinding::is_certain) {
-            NightlyVerdict::Violated
-        } else if ended(Ending::Interrupted) {
-            NightlyVerdict::Interrupted
-        } else if ended(Ending::NotRun)
-            || !self.findings.is_empty()
-            || !self.not_covered().is_empty()
-        {
-            NightlyVerdict::Incomplete
-        } else {
-            NightlyVerdict::Clean
-        };
+        (self.verdict, self.why_undecided) = (result.verdict().into(), result.why_undecided());
     }
 
     /// Merges the shards of one nightly run, each given with its file.
@@ -251,10 +268,10 @@ impl NightlyResult {
         })
     }
 
-    /// Invariants that some shard's searches did not test, or gave up on.
+    /// Invariants that some shard's searches did not test, and their unmet claims.
     pub fn not_covered(&self) -> Vec<String> {
-        let mut open: Vec<_> = self.counts().flat_map(|it| it.not_covered()).collect();
-        open.extend(self.counts().flat_map(|it| it.unmet_claims(|_| true)));
+        let mut open: Vec<_> = self.counts().flat_map(|it| it.untested_of(&Value::Null)).collect();
+        open.extend(self.counts().flat_map(|it| it.unmet_claims()));
         if self.counts().any(|it| it.invariants.is_empty()) {
             open.push("everything but panics: the model has no claims or properties".into());
         }

@@ -37,7 +37,7 @@ impl NightlyResult {
         }
         text.push_str(&self.summary().markdown());
         text.push_str("\n## Stages\n\n| stage | | what it did | time |\n|---|---|---|---|\n");
-        for Stage { name, ending, did, seconds } in &self.stages {
+        for Stage { name, ending, did, seconds, .. } in &self.stages {
             let ending = match ending {
                 Ending::Ran | Ending::LeftOut => ending.in_words().into(),
                 Ending::NotRun | Ending::Interrupted => format!("**{}**", ending.in_words()),

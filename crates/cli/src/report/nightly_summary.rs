@@ -2,13 +2,9 @@
 
 use crate::report::coverage::Coverage;
 use crate::report::merge::add_numbers;
-use crate::report::summary::Label;
-use crate::report::{Ending, NightlyResult, NightlyVerdict, Stage, Summary};
+use crate::report::{Ending, NightlyFinding, NightlyResult, NightlyVerdict, Stage, Summary};
 use highwater_base::text::counted;
-use highwater_engine::test_scope::Gap;
-
-/// Begins the end of a stage's text, if the stage has left out a part of its work.
-pub(crate) const PARTLY: &str = "; NOT CHECKED: ";
+use highwater_engine::result::{Cause, CheckResult, Gap};
 
 impl Stage {
     /// The name of the stage that names the configuration.
@@ -40,30 +36,53 @@ impl NightlyResult {
         self.stages.iter().find(|it| it.name == name)
     }
 
+    /// What it has found, tested and left open. Each invariant and claim must have been tested in each shard.
+    pub(crate) fn check_result(&self) -> CheckResult {
+        let mut result = self.whole_coverage().result(&self.not_covered());
+        let (certain, unended): (Vec<_>, Vec<_>) =
+            self.findings.iter().partition(|it| NightlyFinding::is_certain(it));
+        let unended = unended.iter().map(|it| Cause::Limit.gap(&it.signature));
+        let not_run = self
+            .stages_that(Ending::NotRun)
+            .map(|it| Cause::Unfinished.gap(&it.name).because(&it.did));
+        result.gaps.splice(..0, unended.chain(not_run));
+        result.gaps.extend(self.left_out());
+        CheckResult {
+            findings: certain.len(),
+            is_interrupted: self.stages_that(Ending::Interrupted).next().is_some(),
+            requires_coverage: true,
+            ..result
+        }
+    }
+
+    /// The stages that were left out, wholly or in part.
+    fn left_out(&self) -> Vec<Gap> {
+        // As a subject, such a part stays on a full screen.
+        let parts = self.stages_that(Ending::Ran).filter_map(|it| {
+            Some(Cause::LeftOut.gap(format!("a part of {} ({})", it.name, it.left_out.as_ref()?)))
+        });
+        let mut gaps: Vec<_> = parts.collect();
+        for Stage { name, did, .. } in self.stages_that(Ending::LeftOut) {
+            if gaps.iter().all(|it| it.subject != *name) {
+                gaps.push(Cause::LeftOut.gap(name).because(did));
+            }
+        }
+        gaps
+    }
+
     /// The summary, without a next step: that depends on the command.
     pub(crate) fn summary(&self) -> Summary {
         let coverage = self.whole_coverage();
-        let mut summary = Summary::new(self.headline());
+        let mut summary = Summary::new(self.check_result(), self.headline());
+        // A run that has not ended says so, whatever it has found.
+        summary.verdict = self.verdict.into();
         summary.add_tested(&coverage);
         if let Some(stage) = self.stage_named(Stage::CONFIGURATION) {
-            summary.add_parameters(&stage.did, &coverage);
+            summary.fact("With", stage.brief.clone().unwrap_or_else(|| stage.did.clone()));
             summary.detail(format!("configuration: {}", stage.did));
         }
         summary.fact("Ran", self.work_in_words());
-        summary.add_open(&coverage, &self.not_covered());
-        for stage in self.stages_that(Ending::Ran) {
-            if let Some((_, part)) = stage.did.split_once(PARTLY) {
-                // As a subject, this stays on a full screen.
-                summary.gap(Label::LeftOut, Gap::new(format!("a part of {} ({part})", stage.name)));
-            }
-        }
-        let mut left_out = Vec::new();
-        for Stage { name, did, .. } in self.stages_that(Ending::LeftOut) {
-            if !left_out.contains(&name) {
-                left_out.push(name);
-                summary.gap(Label::LeftOut, Gap::new(name).because(did));
-            }
-        }
+        summary.add_counts(&coverage);
         if let Some(confidence) = &self.confidence {
             summary.add_confidence(confidence, &coverage);
             summary.detail(
@@ -86,14 +105,11 @@ impl NightlyResult {
             ),
         });
         let mut parts: Vec<_> = searched.collect();
-        for Stage { name, did, .. } in self.stages_that(Ending::Ran) {
+        for Stage { name, brief, .. } in self.stages_that(Ending::Ran) {
             let words = match name.split(' ').next().unwrap_or_default() {
                 "search" if self.searched.is_some() => continue,
                 kind @ ("search" | "corpus" | "fuzz") => kind.into(),
-                _ if name == Stage::REGRESSION_TESTS => {
-                    format!("{name} ({})", did.split([',', ';']).next().unwrap_or_default())
-                }
-                _ => name.clone(),
+                _ => brief.as_ref().map_or(name.clone(), |it| format!("{name} ({it})")),
             };
             if !parts.contains(&words) {
                 parts.push(words);

@@ -1,20 +1,20 @@
 //! The result of `explore --any-network`: its verdict, and its JSON.
 
+mod gaps;
 mod summary;
 
 use crate::lab::Exit;
 use crate::report::Finding;
-use crate::report::coverage::{NOT_APPLICABLE, TEST_SCOPE, not_applicable_json};
-use crate::report::explore::{configuration_of, counterexample_json};
-use crate::report::summary::scope_of;
-use highwater_base::account::UNCHECKED;
+use crate::report::coverage::NOT_APPLICABLE;
+use crate::report::explore::{add_gaps, configuration_of, counterexample_json};
+use crate::report::summary::reason_of;
 use highwater_base::sort;
 use highwater_base::text::{counted, cut, printable};
-use highwater_engine::any_network::{End, Ladder, Rung, Task};
+use highwater_engine::any_network::{End, Ladder, Resource, Rung, Task};
 use highwater_engine::model::Checked;
+use highwater_engine::result::{Cause, Verdict};
 use highwater_engine::run::NO_PANIC;
-use highwater_engine::test_scope::{Gap, TestScope};
-use highwater_engine::vocabulary::Claim;
+use highwater_engine::test_scope::{Method, TestScope};
 use highwater_types::{PropertyId, Selection};
 use serde_json::{Value, json};
 use std::cmp::Reverse;
@@ -28,6 +28,7 @@ pub(crate) struct ProofReport<'r, M: Checked> {
     model: &'r M,
     ladder: &'r Ladder<M>,
     selection: Selection,
+    scope: TestScope,
     has_own_bounds: bool,
     /// Whether the user has stopped it, and not a time limit.
     was_stopped: bool,
@@ -43,7 +44,12 @@ impl<'r, M: Checked> ProofReport<'r, M> {
         let has_own_bounds = task.operations.is_some();
         let selection =
             if ladder.only_assertions { task.selection.with(NO_PANIC) } else { task.selection };
-        Self { model, ladder, selection, has_own_bounds, was_stopped }
+        let scope = model.test_scope(Method::Proof);
+        let mut report = Self { model, ladder, selection, scope, has_own_bounds, was_stopped };
+        let unaudited =
+            report.unaudited().map(|it| Cause::NotChecked.gap(it).because(UNAUDITED).listed());
+        report.scope.gaps.splice(..0, unaudited);
+        report
     }
 
     fn ended(&self, end: End) -> impl Iterator<Item = &'r Rung> + use<'r, M> {
@@ -74,6 +80,11 @@ impl<'r, M: Checked> ProofReport<'r, M> {
         })
     }
 
+    /// The number of checked properties whose condition has held in some proved rung.
+    fn tested(&self) -> usize {
+        self.checked().len() - self.untested(false).len() - self.untested(true).len()
+    }
+
     /// The proved rungs of the given cluster.
     fn given(&self) -> impl Iterator<Item = &'r Rung> {
         self.ended(End::Proved).filter(|it| it.cluster == self.ladder.rungs[0].cluster)
@@ -95,48 +106,45 @@ impl<'r, M: Checked> ProofReport<'r, M> {
     }
 
     pub(crate) fn exit(&self) -> Exit {
-        self.verdict().0
+        self.result().verdict().into()
     }
 
-    /// The exit code, the verdict in a word, and the rest of its line.
-    fn verdict(&self) -> (Exit, &'static str, String) {
-        let (title, rungs, unseen) = (self.model.title(), &self.ladder.rungs, self.untested(true));
-        let undecided = |why: &str| (Exit::Undecided, "undecided", format!("{why}, {title}"));
-        if let Some(rung) = self.ended(End::Flawed).next() {
-            (Exit::Nondeterministic, "nondeterministic", rung.reason.clone())
-        } else if let Some((case, rung)) = self.ladder.counterexample.as_ref().zip(rungs.last()) {
-            let (name, bounds) = (case.failure.property().name(), bounds_of(rung));
-            (Exit::Violated, "violated", format!("{name}, {title}, with {bounds}"))
-        } else if self.was_stopped {
-            (Exit::Interrupted, "interrupted", format!("nothing was found so far, {title}"))
-        } else if rungs[0].end != End::Proved {
-            undecided(&format!("nothing is proved for {}", rungs[0].cluster))
-        } else if self.checked().is_empty() {
-            undecided("no invariant was checked")
-        } else if self.is_idle() && unseen.is_empty() {
-            undecided("no request succeeds within these bounds")
-        } else if unseen.is_empty() {
-            (Exit::Clean, "exhausted", format!("clean within these bounds, {title}"))
-        } else if self.has_own_bounds {
-            (
-                Exit::Violated,
-                "violated",
-                format!("no state satisfies {}, {title}", unseen.join(", ")),
-            )
-        } else {
-            undecided(&format!("no state within these bounds satisfies {}", unseen.join(", ")))
+    /// The verdict, in one word.
+    fn word(&self) -> &'static str {
+        match self.result().verdict() {
+            Verdict::Clean => "exhausted",
+            verdict => verdict.word(),
         }
     }
 
     /// The verdict, in one line.
     pub(crate) fn conclusion(&self) -> String {
-        let (_, word, rest) = self.verdict();
+        let (word, title, result) = (self.word(), self.model.title(), self.result());
+        let rest = match (
+            result.verdict(),
+            self.ladder.counterexample.as_ref().zip(self.ladder.rungs.last()),
+        ) {
+            (Verdict::Nondeterministic, _) => {
+                self.ended(End::Flawed).next().map_or_default(|it| it.reason.clone())
+            }
+            (Verdict::Violated, Some((case, rung))) => {
+                format!("{}, {title}, with {}", case.failure.property().name(), bounds_of(rung))
+            }
+            (Verdict::Violated, None) => {
+                format!("no state satisfies {}, {title}", self.untested(true).join(", "))
+            }
+            (Verdict::Interrupted, _) => format!("nothing was found so far, {title}"),
+            (Verdict::Undecided, _) => {
+                format!("{}, {title}", reason_of(&result).unwrap_or_default())
+            }
+            (Verdict::Clean, _) => format!("clean within these bounds, {title}"),
+        };
         format!("{word}: {rest}")
     }
 
     /// The largest proved rungs of each cluster. Those with the most kinds of steps come first.
     pub(crate) fn largest(&self) -> Vec<Vec<&'r Rung>> {
-        if self.checked().is_empty() || self.ended(End::Flawed).next().is_some() {
+        if self.tested() == 0 || self.ended(End::Flawed).next().is_some() {
             return Vec::new();
         }
         let rungs = &self.ladder.rungs;
@@ -176,20 +184,7 @@ impl<'r, M: Checked> ProofReport<'r, M> {
     }
 
     fn left_out(&self) -> Vec<&str> {
-        let always = ["progress (recovery, load, failover)", "clocks"];
-        always.into_iter().chain(self.ladder.left_out.iter().map(String::as_str)).collect()
-    }
-
-    fn not_applicable(&self) -> Value {
-        let mut all = not_applicable_json(self.model, false).unwrap_or_else(|| json!({}));
-        // Its remedy is for a plain exploration.
-        for claim in Claim::ALL {
-            all.as_object_mut().and_then(|it| it.shift_remove(claim.name()));
-        }
-        if let Some(what) = self.unaudited() {
-            all[what] = format!("{UNCHECKED}{UNAUDITED}").into();
-        }
-        all
+        self.scope.left_to_search.iter().chain(&self.ladder.left_out).map(String::as_str).collect()
     }
 
     /// The fields that the identity of a node omits.
@@ -197,13 +192,6 @@ impl<'r, M: Checked> ProofReport<'r, M> {
         let fields: BTreeSet<_> = self.ended(End::Proved).flat_map(|it| &it.unaudited).collect();
         let fields: Vec<_> = fields.iter().map(|it| format!("`{}`", printable(it))).collect();
         (!fields.is_empty()).then(|| format!("all values of {}", cut(&listed(&fields), 200)))
-    }
-
-    fn scope(&self) -> TestScope {
-        let mut scope = scope_of(self.model, false).unwrap_or_default();
-        scope.gaps.retain(|gap| Claim::ALL.iter().all(|claim| claim.name() != gap.subject));
-        scope.gaps.splice(..0, self.unaudited().map(|what| Gap::new(what).because(UNAUDITED)));
-        scope
     }
 
     /// The situations that the given cluster has reached, those that only others have, and the rest.
@@ -218,11 +206,15 @@ impl<'r, M: Checked> ProofReport<'r, M> {
     }
 
     fn reason<'a>(&self, rung: &'a Rung) -> &'a str {
-        if self.was_stopped && rung.is_interrupted { "stopped" } else { &rung.reason }
+        if self.was_stopped && rung.lacks == Some(Resource::Time) {
+            "stopped"
+        } else {
+            &rung.reason
+        }
     }
 
     fn configuration(&self) -> String {
-        configuration_of(self.model, &["copies"])
+        configuration_of(self.model, &|it| it == "copies")
     }
 
     pub(crate) fn json(&self, finding: Option<&Finding<M>>) -> Value {
@@ -241,7 +233,7 @@ impl<'r, M: Checked> ProofReport<'r, M> {
         });
         let mut json = json!({
             "format": "highwater-any-network/1",
-            "verdict": self.verdict().1,
+            "verdict": self.word(),
             "model": self.model.name(),
             "rules": self.model.title(),
             "configuration": self.configuration(),
@@ -254,9 +246,9 @@ impl<'r, M: Checked> ProofReport<'r, M> {
             "not_tested": self.untested(false),
             "never_seen": self.untested(true),
             "not_checked": self.not_checked(),
-            NOT_APPLICABLE: self.not_applicable(),
-            TEST_SCOPE: self.scope(),
+            NOT_APPLICABLE: {},
         });
+        add_gaps(&mut json, &self.scope, &self.result());
         if self.largest().is_empty() {
             // These qualify a proof.
             for field in ["left_out", "never_reached", "not_tested", "never_seen"] {

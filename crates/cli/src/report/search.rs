@@ -1,18 +1,22 @@
 //! The result of a search: one structure for JSON files, the terminal and merging.
 
+mod result;
 mod summary;
 
+use crate::lab::typed::Typed;
 use crate::report::coverage::{Coverage, coverage_nonsense, coverage_text};
-use crate::report::{Confidence, SearchVerdict, fixed_in_words, unsaved};
+use crate::report::summary::reason_of;
+use crate::report::{Confidence, fixed_in_words, unsaved};
 use highwater_base::sort;
 use highwater_base::text::{counted, shell_quoted, typed};
+use highwater_engine::result::{Gap, Verdict};
 use highwater_engine::run::{NO_PANIC, Phase};
 use highwater_engine::scenario::ScenarioError;
 use highwater_engine::search::Seen;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use std::collections::BTreeSet;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 /// The format of a search's JSON.
 pub(crate) const SEARCH_FORMAT: &str = "highwater-search/1";
@@ -24,8 +28,20 @@ pub(crate) const SEARCH_FORMAT: &str = "highwater-search/1";
 pub struct SearchResult {
     /// [`SEARCH_FORMAT`].
     pub format: String,
-    /// The most severe result: see [`SearchVerdict`].
-    pub verdict: SearchVerdict,
+    /// The verdict of [`SearchResult::check_result`].
+    pub verdict: Verdict,
+    /// The gaps that have made it `undecided`.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub why_undecided: Vec<Gap>,
+    /// The gaps that the counts do not show.
+    #[serde(skip)]
+    pub(crate) unfinished: Vec<Gap>,
+    /// The file of the first run that has reached a limit.
+    #[serde(skip)]
+    pub(crate) undecided_run: Option<PathBuf>,
+    /// The options of the command, unless this is read from a file.
+    #[serde(skip)]
+    pub(crate) typed: Option<Typed>,
     /// The model.
     pub model: String,
     /// The variant of the model.
@@ -142,20 +158,11 @@ impl SearchResult {
     /// Sets `findings` and `verdict` from `groups` and from the checked properties.
     pub fn conclude(&mut self) {
         self.findings = findings_of(&self.groups);
-        let coverage = self.counts();
-        let amounts_to = if !self.findings.is_empty() {
-            SearchVerdict::Violated
-        } else if self.checked_nothing(&coverage)
-            || self.was_always_cut_off(&coverage)
-            || self.was_always_refused(&coverage)
-            || !coverage.undecided().is_empty()
-        {
-            SearchVerdict::Undecided
-        } else {
-            SearchVerdict::Clean
-        };
-        self.verdict = self.verdict.max(amounts_to);
-        self.confidence = self.confidence_now(&coverage);
+        let result = self.check_result();
+        (self.verdict, self.why_undecided) = (result.verdict(), result.why_undecided());
+        let is_checked = result.tested > 0 && result.gaps.iter().all(|it| !it.cause.decides(false));
+        let is_sound = result.findings == 0 && !result.is_flawed;
+        self.confidence = (is_checked && is_sound).then(|| self.confidence_now()).flatten();
         let is_whole = self.ranges.first().is_some_and(|range| range[0] == 0);
         if is_whole && self.missing().is_none() {
             self.seen = None;
@@ -167,16 +174,8 @@ impl SearchResult {
     }
 
     /// The confidence, computed from the current counts.
-    fn confidence_now(&self, coverage: &Coverage) -> Option<Confidence> {
-        // A sequence that a limit ended early might have violated something later, so it does not count.
-        let halted = coverage.halted_sequences?;
-        let clean = self.sequences.checked_sub(halted).filter(|&clean| clean > 0)?;
-        if !matches!(self.verdict, SearchVerdict::Clean | SearchVerdict::Interrupted)
-            || self.checked_nothing(coverage)
-            || !coverage.undecided().is_empty()
-        {
-            return None;
-        }
+    fn confidence_now(&self) -> Option<Confidence> {
+        let clean = self.sequences;
         let seen = self.seen.as_ref().filter(|seen| seen.independent(clean) > 0)?;
         let unseen = if self.options["until_covered"].is_null() {
             seen.unseen(self.sequences)
@@ -186,9 +185,10 @@ impl SearchResult {
         Some(Confidence::of(clean, seen, unseen))
     }
 
-    /// The parameters that all sequences share; may be empty.
-    fn parameters_in_words(&self) -> String {
+    /// The parameters that all sequences share, and that meet a condition; may be empty.
+    fn parameters_in_words(&self, is_told: impl Fn(&str) -> bool) -> String {
         let constants = self.options["configuration"].as_object().into_iter().flatten();
+        let constants = constants.filter(|(name, _)| is_told(name));
         let constants = constants.map(|(name, value)| {
             let value = value.as_str().map_or_else(|| value.to_string(), str::to_owned);
             format!("{} {value}", name.replace('_', " "))
@@ -203,57 +203,27 @@ impl SearchResult {
 
     /// The same on a line of its own.
     fn configuration_in_words(&self) -> String {
-        let parameters = self.parameters_in_words();
+        let parameters = self.parameters_in_words(|_| true);
         if parameters.is_empty() { parameters } else { format!("configuration: {parameters}\n") }
     }
 
-    /// Whether the user deselected all invariants, or the model has none.
-    fn checked_nothing(&self, coverage: &Coverage) -> bool {
-        self.options["invariants"].as_array().is_some_and(|names| {
-            names.as_slice() == ["none"] || names.is_empty() && coverage.invariants.is_empty()
-        })
+    /// The fewest and the most operations of a sequence.
+    fn lengths(&self) -> Option<(u64, u64)> {
+        self.options["ops"][0].as_u64().zip(self.options["ops"][1].as_u64())
     }
 
-    /// Whether a limit of the model has ended every sequence.
-    fn was_always_cut_off(&self, coverage: &Coverage) -> bool {
-        self.sequences > 0 && coverage.halted_sequences == Some(self.sequences)
-    }
-
-    /// Whether operations were tried, and none was applied.
-    fn was_always_refused(&self, coverage: &Coverage) -> bool {
-        self.operations > 0 && !coverage.has_applied()
-    }
-
-    /// The lengths of the sequences, as a part of the verdict.
+    /// The same as a part of the verdict.
     fn lengths_in_words(&self) -> String {
-        let lengths = self.options["ops"][0].as_u64().zip(self.options["ops"][1].as_u64());
-        lengths.map_or(String::new(), |(min, max)| format!(", lengths {min} to {max}"))
+        self.lengths().map_or(String::new(), |(min, max)| format!(", lengths {min} to {max}"))
     }
 
     /// A caveat to the verdict, in parentheses; may be empty.
     fn reservation(&self) -> String {
-        let coverage = self.counts();
-        let undecided = coverage.undecided();
-        if self.verdict == SearchVerdict::Undecided && self.was_always_cut_off(&coverage) {
-            return " (a limit of the model ended every sequence)".into();
-        }
-        if self.verdict == SearchVerdict::Undecided && self.was_always_refused(&coverage) {
-            return " (every operation was refused)".into();
-        }
-        if self.checked_nothing(&coverage) && coverage.invariants.is_empty() {
-            let why = " (nothing was checked: give the model claims or properties, or pass --invariant no-panic)";
-            if self.findings.is_empty() { why.into() } else { String::new() }
-        } else if self.checked_nothing(&coverage) {
-            " (nothing was checked)".into()
-        } else if self.findings.is_empty() && coverage.invariants.get(NO_PANIC.name()).is_some() {
-            " (only the program's own assertions were checked, as its empty claims ask)".into()
-        } else if undecided.is_empty() {
-            String::new()
-        } else if self.verdict == SearchVerdict::Undecided {
-            format!(" (the checker gave up in some sequences: {})", undecided.join(", "))
-        } else {
-            format!(" (but UNDECIDED in some sequences: {})", undecided.join(", "))
-        }
+        let only_assertions =
+            self.findings.is_empty() && self.counts().invariants.get(NO_PANIC.name()).is_some();
+        let caveat = "only the program's own assertions were checked, as its empty claims ask";
+        let words = reason_of(&self.check_result()).or(only_assertions.then(|| caveat.into()));
+        words.map_or_default(|it| format!(" ({it})"))
     }
 
     /// The first finding of each cause, how often it came up, and how to replay its file.

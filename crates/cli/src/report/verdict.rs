@@ -1,36 +1,9 @@
-//! Verdicts of searches and nightly runs: one word in text, in JSON and for the exit code.
+//! The words of a nightly run for its verdict.
 
-use highwater_base::verdict::{CLEAN, NONDETERMINISTIC, UNDECIDED, VIOLATED};
+use highwater_base::verdict::{CLEAN, VIOLATED};
+use highwater_engine::result::Verdict;
 use serde::{Deserialize, Serialize};
 use std::fmt;
-
-/// The verdict of a search, from the least to the most severe. Merged shards get the most severe of their verdicts.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum SearchVerdict {
-    /// No violation.
-    Clean,
-    /// No violation, but nothing was checked, or a checker reached its limit in some sequence.
-    Undecided,
-    /// No violation before the interruption.
-    Interrupted,
-    /// A violation was found.
-    Violated,
-    /// Two runs of one sequence differed.
-    Nondeterministic,
-}
-
-impl fmt::Display for SearchVerdict {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(match self {
-            Self::Clean => CLEAN,
-            Self::Undecided => UNDECIDED,
-            Self::Interrupted => "interrupted",
-            Self::Violated => VIOLATED,
-            Self::Nondeterministic => NONDETERMINISTIC,
-        })
-    }
-}
 
 /// The verdict of a nightly run.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
@@ -44,6 +17,29 @@ pub enum NightlyVerdict {
     Interrupted,
     /// A violation was found.
     Violated,
+}
+
+impl From<Verdict> for NightlyVerdict {
+    fn from(verdict: Verdict) -> Self {
+        match verdict {
+            Verdict::Clean => Self::Clean,
+            Verdict::Undecided => Self::Incomplete,
+            Verdict::Interrupted => Self::Interrupted,
+            // A nightly run has a finding for a faulty model.
+            Verdict::Violated | Verdict::Nondeterministic => Self::Violated,
+        }
+    }
+}
+
+impl From<NightlyVerdict> for Verdict {
+    fn from(verdict: NightlyVerdict) -> Self {
+        match verdict {
+            NightlyVerdict::Clean => Self::Clean,
+            NightlyVerdict::Incomplete => Self::Undecided,
+            NightlyVerdict::Interrupted => Self::Interrupted,
+            NightlyVerdict::Violated => Self::Violated,
+        }
+    }
 }
 
 impl fmt::Display for NightlyVerdict {

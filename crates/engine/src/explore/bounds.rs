@@ -89,6 +89,7 @@ impl Bounds {
             are_open: false,
             text: text.to_owned(),
         };
+        let mut is_given = vec![false; known_classes.len()];
         for part in text.split(',').map(str::trim).filter(|part| !part.is_empty()) {
             let (names, number) = match part.split_once('=') {
                 None => (part, None),
@@ -112,7 +113,7 @@ impl Bounds {
                     name: name.to_owned(),
                     known: known_classes.join(", "),
                 })?;
-                if bounds.classes[index] != Offer::NotOffered {
+                if std::mem::replace(&mut is_given[index], true) {
                     return Err(BadBounds::Twice(name.to_owned()));
                 }
                 bounds.classes[index] = class;
@@ -143,6 +144,16 @@ impl Bounds {
         });
         Self::parse_of(classes, &text.collect::<Vec<_>>().join(","))
             .unwrap_or_else(|_| Self::all_of(classes))
+    }
+
+    /// The text of these bounds, but without a limit for the class of this name.
+    pub(crate) fn lifting(&self, name: &str) -> String {
+        let parts = self.text.split(',').filter_map(|part| {
+            let (names, number) = part.split_at(part.find('=').unwrap_or(part.len()));
+            let others: Vec<_> = names.split('+').map(str::trim).filter(|&it| it != name).collect();
+            (!others.is_empty()).then(|| others.join("+") + number.trim_end())
+        });
+        parts.chain([name.into()]).collect::<Vec<_>>().join(",")
     }
 
     /// Whether every operation is offered, any number of times.

@@ -5,6 +5,7 @@ use crate::explore::collisions::{Collisions, PROBABILITY_MAX};
 use crate::explore::counterexample::Counterexample;
 use crate::explore::counts::Counts;
 use crate::model::Checked;
+use crate::result::Verdict;
 use highwater_types::Selection;
 
 /// The extent of an exploration, which is also the reason for its end.
@@ -88,15 +89,7 @@ impl<M: Checked> Explored<M> {
     /// Whether every state within the bounds was visited (except for an improbable collision of fingerprints), all
     /// requested properties were decided, and none is violated.
     pub fn is_clean(&self) -> bool {
-        self.extent == Extent::Exhausted
-            && self.distinct() > 0
-            && !self.checked.is_empty()
-            && self.unsound.is_none()
-            && self.counterexamples.is_empty()
-            && self.counts.halted == 0
-            && !self.is_cut_short()
-            && self.counts.undecided.is_empty()
-            && self.collisions.are_improbable()
+        self.result().verdict() == Verdict::Clean
     }
 }
 

@@ -24,6 +24,7 @@ mod explored;
 mod explorer;
 mod fingerprint;
 mod frontier;
+mod gaps;
 mod identity;
 mod node;
 mod numbers;

@@ -18,6 +18,7 @@ mod random;
 mod report;
 mod states;
 mod steps;
+mod stopped;
 mod store;
 
 #[doc(hidden)]

@@ -2,8 +2,10 @@
 
 use crate::live::{Fairness, Lasso, Promise};
 use crate::model::{Checked, Model};
+use crate::result::{Cause, CheckResult, Gap};
 use crate::run::{Scenario, run};
 use crate::scenario::ScenarioFile;
+use highwater_base::stop;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use std::borrow::Cow;
@@ -13,6 +15,7 @@ pub(super) const KEPT: &str = "kept";
 const BROKEN: &str = "broken";
 pub(super) const NOT_BROKEN: &str = "not broken";
 pub(super) const NOT_TESTED: &str = "not tested";
+const STOPPED: &str = "stopped by a bound";
 pub(super) const NOT_DECIDED: &str = "not decided";
 
 /// The result of one promise.
@@ -21,7 +24,7 @@ pub struct Kept {
     /// Its name.
     pub promise: Cow<'static, str>,
     /// `kept`, `broken`, `not tested`, `not decided` if it was interrupted, or `not broken` if not all states were
-    /// visited. If the model has a flaw, `nondeterministic: ` and the reason.
+    /// visited, or `stopped by a bound` if its lasso is fair only within the bounds. If the model has a flaw, `nondeterministic: ` and the reason.
     pub verdict: Cow<'static, str>,
     /// The operations before the cycle, in words; only if the promise is broken.
     pub stem: Vec<String>,
@@ -29,6 +32,9 @@ pub struct Kept {
     pub cycle: Vec<String>,
     /// The stem and one round of the cycle, as a scenario file.
     pub scenario: String,
+    /// The bound that has stopped the lasso, if one has.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub stopped: Option<Gap>,
 }
 
 impl Kept {
@@ -43,7 +49,14 @@ impl Kept {
         let stem = Vec::new();
         let cycle = Vec::new();
         let scenario = String::new();
-        Self { promise: promise.into(), verdict: verdict.into(), stem, cycle, scenario }
+        Self {
+            promise: promise.into(),
+            verdict: verdict.into(),
+            stem,
+            cycle,
+            scenario,
+            stopped: None,
+        }
     }
 
     /// A promise that is broken in this lasso.
@@ -70,17 +83,31 @@ impl Kept {
         }
     }
 
+    /// The same lasso as no violation, because a bound has stopped it.
+    pub(super) fn stopped_by(self, gap: Gap) -> Self {
+        Self { verdict: STOPPED.into(), scenario: String::new(), stopped: Some(gap), ..self }
+    }
+
+    fn gap(&self) -> Option<Gap> {
+        match &*self.verdict {
+            NOT_TESTED => Some(Cause::NotTested.gap(&*self.promise)),
+            NOT_DECIDED => Some(Cause::Unfinished.gap(&*self.promise)),
+            _ => self.stopped.clone(),
+        }
+    }
+
     /// As text. `is_fair` is whether any fairness is assumed.
     fn to_text(&self, is_fair: bool) -> String {
         let Self { promise, verdict, stem, cycle, .. } = self;
-        if !self.is_broken() {
-            return format!("{verdict}: {promise}\n");
-        }
-        let mut text = format!("BROKEN {promise}\n");
+        let mut text = if self.is_broken() {
+            format!("BROKEN {promise}\n")
+        } else {
+            format!("{verdict}: {promise}\n")
+        };
         for (step, number) in stem.iter().zip(1..) {
             text.push_str(&format!("  {number:>3} {step}\n"));
         }
-        if cycle.is_empty() {
+        if cycle.is_empty() && self.is_broken() {
             let why =
                 if is_fair { "no fair operation is possible" } else { "no fairness is assumed" };
             text.push_str(&format!("   ∞  this state lasts forever: {why}\n"));
@@ -88,6 +115,7 @@ impl Kept {
         for (step, number) in cycle.iter().zip(stem.len() + 1..) {
             text.push_str(&format!("∞ {number:>3} {step}\n"));
         }
+        text.extend(self.stopped.iter().map(|gap| format!("{gap}\n")));
         text
     }
 
@@ -95,6 +123,18 @@ impl Kept {
     fn to_json(&self) -> Value {
         let Self { promise, verdict, stem, cycle, .. } = self;
         json!({"name": promise, "verdict": verdict, "stem": stem, "cycle": cycle})
+    }
+}
+
+/// What these promises show.
+pub(super) fn result_of(promises: &[Kept]) -> CheckResult {
+    let gaps: Vec<_> = promises.iter().filter_map(Kept::gap).collect();
+    CheckResult {
+        findings: promises.iter().filter(|it| it.is_broken()).count(),
+        tested: promises.len() - gaps.len(),
+        gaps,
+        is_interrupted: stop::is_requested(),
+        ..CheckResult::default()
     }
 }
 

@@ -8,8 +8,7 @@ use crate::panel::{Notices, Story};
 use crate::recoveries::Recoveries;
 use crate::search::Sequences;
 use crate::search::shrink::Target;
-use crate::test_scope::TestScope;
-use crate::vocabulary::Claim;
+use crate::test_scope::{Method, Remarks, TestScope};
 use highwater_base::dice::Dice;
 use highwater_types::{Evidence, Findings, Numbered, PropertyId, Renaming, Selection};
 use std::fmt::Debug;
@@ -36,22 +35,16 @@ pub trait Checked: Model {
         self.usual()
     }
 
-    /// Properties that a user might expect but that cannot apply to this model: names and reasons. Reports list them.
-    fn not_applicable(&self) -> Vec<(&'static str, &'static str)> {
-        Vec::new()
+    /// What this way of checking covers, and what it leaves out whatever happens.
+    #[doc(hidden)]
+    fn test_scope(&self, _method: Method) -> TestScope {
+        TestScope::default()
     }
 
-    /// What a clean search or exploration leaves open, each with the reason or the remedy.
+    /// What there is to say about a run that has ended with this ghost state.
     #[doc(hidden)]
-    fn left_open(&self, _is_search: bool) -> Vec<(String, String)> {
-        Vec::new()
-    }
-
-    /// The scope of a search, or else of an exploration; `None` unless the model has nodes.
-    #[doc(hidden)]
-    fn test_scope(&self, is_search: bool) -> Option<TestScope> {
-        let _ = is_search;
-        None
+    fn remarks(&self, _ghost: &Self::Ghost) -> Remarks {
+        Remarks::default()
     }
 
     /// The generator for searches, unless the model's registration names another.
@@ -364,12 +357,6 @@ pub trait Checked: Model {
     #[doc(hidden)]
     fn counts_from_zero(&self) -> bool {
         false
-    }
-
-    /// Whether a search with these fixed parameters can test a claim.
-    #[doc(hidden)]
-    fn can_test(&self, _claim: Claim, _fixed: &Fixed) -> bool {
-        true
     }
 
     /// The kinds of operations that this model never offers.

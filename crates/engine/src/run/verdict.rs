@@ -1,6 +1,6 @@
 //! The result of a run: violations with their positions, and the checked properties.
 
-use highwater_base::verdict::{CLEAN, UNDECIDED, VIOLATED};
+use crate::result::{self, Cause, CheckResult};
 use highwater_types::{PROPERTIES_MAX, PropertyId, Selection, Violation};
 
 /// A part of a run.
@@ -87,18 +87,25 @@ pub struct Verdict {
 impl Verdict {
     /// Whether at least one property was checked, all of them completely, and all hold.
     pub fn is_clean(&self) -> bool {
-        self.failures.is_empty()
-            && self.halted.is_none()
-            && !self.checked.is_empty()
-            && self.undecided.is_empty()
+        self.result().verdict() == result::Verdict::Clean
     }
 
     /// `violated`, `clean` or `undecided`.
     pub fn in_a_word(&self) -> &'static str {
-        match self.failures.is_empty() {
-            false => VIOLATED,
-            true if self.is_clean() => CLEAN,
-            true => UNDECIDED,
+        self.result().verdict().word()
+    }
+
+    /// The run as a check of its own. One run need not meet the premise of a property to test it.
+    #[doc(hidden)]
+    pub fn result(&self) -> CheckResult {
+        let halted =
+            self.halted.map(|limit| Cause::Limit.gap("the rest of the run").because(limit));
+        let given_up = (!self.undecided.is_empty()).then(|| Cause::Limit.gap("a checker gave up"));
+        CheckResult {
+            findings: self.failures.len(),
+            tested: self.checked.bits().count_ones() as usize,
+            gaps: halted.into_iter().chain(given_up).collect(),
+            ..CheckResult::default()
         }
     }
 

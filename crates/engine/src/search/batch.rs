@@ -317,7 +317,7 @@ impl<M: Checked> Runner<M> {
         if !verdict.failures.is_empty() {
             groups.count(sequence, &verdict.failures);
         }
-        if !verdict.undecided.is_empty() {
+        if !verdict.undecided.is_empty() || verdict.halted.is_some() {
             watch::note_undecided(sequence, verdict.halted);
         }
         *counted = 0;

@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-/// A sequence in which some checker gave up.
+/// A sequence that a limit has ended, or in which some checker gave up.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
 pub struct UndecidedRun {
     /// The number of the sequence.

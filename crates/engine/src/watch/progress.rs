@@ -59,7 +59,7 @@ pub(crate) fn note_violations(sequence: u64, failures: &[Failure]) {
     SIGHTINGS.with_borrow(|all| all.iter().for_each(|all| all.add(sequence, failures)));
 }
 
-/// Tells the search that a checker has given up in a sequence, which `limit` may have ended.
+/// Tells the search that a checker has given up in a sequence, or that `limit` has ended it.
 #[cold]
 pub(crate) fn note_undecided(sequence: u64, limit: Option<&str>) {
     let run = UndecidedRun { sequence, limit: limit.map(str::to_owned) };

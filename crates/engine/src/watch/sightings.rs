@@ -143,7 +143,7 @@ impl Sightings {
         campaign.repeat::<M>(self, sequence);
     }
 
-    /// The first sequence in which a checker gave up.
+    /// The first sequence that a limit has ended, or in which a checker gave up.
     pub fn first_undecided(&self) -> Option<UndecidedRun> {
         lock(&self.inconclusive).undecided.clone()
     }

@@ -37,6 +37,8 @@ impl Call {
     pub const EXCEPT_BROKEN_LINKS: Self = Self(".except(\"broken-links\", reason)");
     pub const EXCEPT_DEAF_LEADERS: Self = Self(".except(\"deaf-leaders\", reason)");
     pub const EXCEPT_HUNG_DISKS: Self = Self(".except(\"hung-disks\", reason)");
+    pub const EXCEPT_LOADS: Self = Self(".except(\"loads\", reason)");
+    pub const RELIABLE_CONTROLLER: Self = Self(".without_faults([Fault::Controller])");
     pub const LONGEST_TIMEOUT: Self = Self(".with_longest_timeout(ticks)");
     pub const RESPONSIVE_WITHIN: Self = Self(".responsive_within(settle, answer)");
     pub const EXCEPT_FOLLOWER_HW: Self = Self(".except(\"follower-hw\", reason)");

@@ -41,7 +41,7 @@ macro_rules! faults {
         /// The help of `--faults`.
         pub(crate) const HELP: &str =
             concat!("Faults to survive: ", $($name, ", ",)* "or none; limit one as in crash=1 or lose_disk=minority; \
-                add to the default as in +controller");
+                change the default as in +lose_disk=1 or -controller");
     };
 }
 
@@ -64,7 +64,8 @@ faults! {
     PowerLoss "power_loss" [Usual, HitsNodes, HitsController, Stops, LosesUnsynced],
     /// A node crashes, and gets an empty disk. The limit counts nodes in the whole run. Not a default.
     LoseDisk "lose_disk" [Reported, HitsNodes, Stops, LosesSynced],
-    /// The model's pauses, crashes and power losses hit the controller too, beyond their limits. Not a default.
+    /// The model's pauses, crashes and power losses hit the controller too, beyond their limits. A default of every
+    /// model that has a controller.
     Controller "controller" [Reported],
     /// A node loses power in the middle of an unsynced write. The limit counts nodes in the whole run. It needs
     /// [`Nodes::with_torn_writes`](crate::Nodes::with_torn_writes). Not a default.
@@ -137,6 +138,26 @@ impl Fault {
         self.is(Attribute::LosesUnsynced) || self.is(Attribute::LosesSynced)
     }
 
+    /// Its name in reports.
+    pub(crate) const fn in_words(self) -> &'static str {
+        match self {
+            Self::Drop => "lost messages",
+            Self::Duplicate => "duplicated messages",
+            Self::Reorder => "reordered messages",
+            Self::Cut => "partitions",
+            Self::Pause => "pauses",
+            Self::Crash => "crashes",
+            Self::PowerLoss => "power losses",
+            Self::Controller => "failures of the controller",
+            Self::LoseDisk => "lost disks",
+            Self::IoError => "I/O errors",
+            Self::TornWrite => "torn writes",
+            Self::Corruption => "corrupted disks",
+            Self::LossesInTurn => "losses in turn",
+            Self::ClockReset => "clock resets",
+        }
+    }
+
     /// Its name in `--faults`.
     pub(crate) const fn name(self) -> &'static str {
         NAMED[self as usize].1
@@ -177,6 +198,13 @@ impl Faults {
         Ok(())
     }
 
+    /// Sets whether [`Fault::Controller`] is among them. It is only if there is a fault for it to extend.
+    pub(crate) fn extend_to_controller(&mut self, extends: bool) {
+        let extends = extends && self.any(Attribute::HitsController);
+        self.limits[Fault::Controller as usize] = if extends { Limit::All } else { NEVER };
+        *self = Self::new(self.limits);
+    }
+
     #[inline]
     pub(crate) fn has(&self, fault: Fault) -> bool {
         self.limits[fault as usize] != NEVER
@@ -203,15 +231,16 @@ impl Faults {
         self.limits[fault as usize].among(nodes)
     }
 
-    /// Reads a list such as `drop,crash,lose_disk=minority`, or `none`. A list that begins with `+` adds to `self`.
+    /// Reads a list such as `drop,crash,lose_disk=minority`, or `none`. A list that begins with `+` or `-` changes
+    /// `self`.
     pub(crate) fn changed_by(self, text: &str) -> Result<Self, String> {
-        let adds = text.trim_start().starts_with('+');
-        let mut faults = if adds { self } else { Self::NONE };
+        let changes = text.trim_start().starts_with(['+', '-']);
+        let mut faults = if changes { self } else { Self::NONE };
         let mut is_given = [false; COUNT];
-        let parts = text.split(',').map(str::trim);
-        let parts = parts.map(|it| it.strip_prefix('+').filter(|_| adds).unwrap_or(it));
+        let parts = text.split(',').map(str::trim).map(|it| it.strip_prefix('+').unwrap_or(it));
         for part in parts.filter(|part| !["", "none"].contains(part)) {
-            let (name, limit) = part.split_once('=').unwrap_or((part, "all"));
+            let removed = part.strip_prefix('-').map(|name| (name, "0"));
+            let (name, limit) = removed.or(part.split_once('=')).unwrap_or((part, "all"));
             let name = name.trim().replace('-', "_");
             let Some(&(fault, _)) = NAMED.iter().find(|(_, known)| *known == name) else {
                 return Err(format!(
@@ -228,12 +257,17 @@ impl Faults {
                     )
                 })?),
             };
-            if std::mem::replace(&mut is_given[fault as usize], true) {
+            // Two remedies may add the same fault.
+            if std::mem::replace(&mut is_given[fault as usize], true)
+                && faults.limit(fault) != limit
+            {
                 return Err(format!("{name} is given twice"));
             }
             faults.set(fault, limit)?;
         }
-        if faults.has(Fault::Controller) && !faults.any(Attribute::HitsController) {
+        if !is_given[Fault::Controller as usize] {
+            faults.extend_to_controller(faults.has(Fault::Controller));
+        } else if faults.has(Fault::Controller) && !faults.any(Attribute::HitsController) {
             return Err("controller only extends other faults to the controller; add pause, crash or power_loss".into());
         }
         Ok(faults)

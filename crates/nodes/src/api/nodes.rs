@@ -115,6 +115,8 @@ impl<N: Node> Nodes<N> {
             controller: None,
             faults: Faults::usual(),
             declared_faults: Faults::usual(),
+            states_controller_fault: false,
+            is_built_in: false,
             copies: COPIES,
             has_writes: false,
             has_reads: false,
@@ -195,8 +197,8 @@ impl<N: Node> Nodes<N> {
         self
     }
 
-    /// Adds a node of another type, [`Id::CONTROLLER`](crate::Id::CONTROLLER). It stands for a replicated service, so
-    /// only its links fail, unless you add [`Fault::Controller`].
+    /// Adds a node of another type, [`Id::CONTROLLER`](crate::Id::CONTROLLER). It fails like any node.
+    /// If it stands for a reliable service, declare `.without_faults([Fault::Controller])`.
     #[must_use]
     pub fn with_controller<C>(mut self) -> Self
     where
@@ -204,7 +206,7 @@ impl<N: Node> Nodes<N> {
     {
         self.setup.controller = Some(role::<C>());
         self.factories.controller = Some(InMemory::<C>::down);
-        self
+        self.with_declared_faults()
     }
 
     /// Like [`Nodes::with_controller`], for a controller that wraps real code, as the nodes of [`Nodes::replayed`] do.
@@ -220,7 +222,7 @@ impl<N: Node> Nodes<N> {
         assert!(self.setup.replica.is_replayed, "a replayed controller needs `Nodes::replayed`");
         self.setup.controller = Some(Role { is_replayed: true, ..role::<C>() });
         self.factories.controller = Some(Replayed::<C>::down);
-        self
+        self.with_declared_faults()
     }
 
     /// Checks the invariants of a log, and `electable-has-committed`: each node that the controller may elect has every
@@ -376,6 +378,7 @@ impl<N: Node> Nodes<N> {
     /// * `controller-epoch`, `broker-epochs`: a model [with fencing](Nodes::with_fencing) lacks this kind of epochs.
     /// * `broken-links`, `deaf-leaders`, `hung-disks`: the model does not survive these
     ///   [gray failures](Nodes::surviving_gray_failures). Deaf leaders are a kind of broken links.
+    /// * `loads`: progress is claimed only for a client that sends one request at a time.
     ///
     /// # Panics
     /// If there is no such invariant.
@@ -403,7 +406,25 @@ impl<N: Node> Nodes<N> {
         if let Err(why) = self.setup.faults.set(fault, limit).and_then(|()| self.check_faults()) {
             panic!("{why}");
         }
-        self.setup.declared_faults = self.setup.faults;
+        self.setup.states_controller_fault |= fault == Fault::Controller;
+        self.with_declared_faults()
+    }
+
+    /// Makes the present faults the model's own. They hit its controller too, unless it says otherwise.
+    fn with_declared_faults(mut self) -> Self {
+        let setup = &mut self.setup;
+        if !setup.states_controller_fault {
+            setup.faults.extend_to_controller(setup.controller.is_some());
+        }
+        setup.declared_faults = setup.faults;
+        self
+    }
+
+    /// Marks a model whose users cannot change its code. Reports then offer only options.
+    #[doc(hidden)]
+    #[must_use]
+    pub const fn built_in(mut self) -> Self {
+        self.setup.is_built_in = true;
         self
     }
 

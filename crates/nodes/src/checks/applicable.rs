@@ -4,8 +4,7 @@ use crate::checks::common::{COMMON, RECOVERY};
 use crate::checks::own::{self, APPLIED_STATE, ELECTABLE, LEADER_WRITES, LINEARIZABLE, WEAK_READS};
 use crate::step;
 use crate::world::setup::{Part, Setup};
-use highwater_base::account::UNCHECKED;
-use highwater_base::text::lasting;
+use highwater_engine::result::{Cause, Gap};
 use highwater_invariants::{PropertyId, Selection};
 use std::sync::LazyLock;
 
@@ -54,7 +53,8 @@ pub(super) fn selection(setup: &Setup) -> Selection {
     properties(setup).fold(Selection::NONE, Selection::with)
 }
 
-pub(crate) fn not_applicable(setup: &Setup) -> Vec<(&'static str, &'static str)> {
+/// The invariants, and the parts of them, that are not checked.
+pub(crate) fn left_out(setup: &Setup) -> Vec<Gap> {
     let whole =
         asked_for(setup).filter_map(|(invariant, why_not)| Some((invariant.name(), why_not?)));
     let parts = Part::NAMES.into_iter().zip(setup.excepted_parts);
@@ -67,14 +67,16 @@ pub(crate) fn not_applicable(setup: &Setup) -> Vec<(&'static str, &'static str)>
         "show its epoch, leader and ISR by `impl Assigning` and `.with_assignment`"
     };
     let controller = hides_assignment
-        .then(|| ("stale-epoch-rejection at the controller", lasting(format!("{UNCHECKED}{how}"))));
+        .then(|| Cause::NotChecked.gap("stale-epoch-rejection at the controller").because(how));
     let is_off = setup.declares_fencing.is_some() && setup.fencing.is_none();
     let further = is_off.then(|| {
         let how = r#"saved without these checks; a scenario gets them by "further_epochs": true"#;
-        ("further epochs", lasting(format!("{UNCHECKED}{how}")))
+        Cause::NotChecked.gap("further epochs").because(how)
     });
     // Only a search draws gray failures, and it names those that are excepted.
     let parts = parts.filter(|(name, _)| !Part::GRAY.map(Part::name).contains(name));
     let parts = parts.filter_map(|(name, why)| Some((name, why?)));
-    whole.chain(parts).chain(controller).chain(further).collect()
+    let excepted =
+        whole.chain(parts).map(|(name, why)| Cause::NotApplicable.gap(name).because(why));
+    excepted.chain(controller).chain(further).map(Gap::listed).collect()
 }

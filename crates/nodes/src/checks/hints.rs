@@ -11,8 +11,21 @@ use highwater_invariants::{Evidence, Fact};
 const ANY_EPOCH: &str = "If the controller may act on this message in any epoch, as on a registration, give the message \
     no epoch.";
 
+/// The sentence for a finding in which the controller has failed, if the model has not asked for that.
+pub(crate) fn on_controller(setup: &Setup) -> Option<String> {
+    setup.fails_controller_by_default().then(|| {
+        let declaration = setup.translated(format!("declare `{}`", Call::RELIABLE_CONTROLLER));
+        let remedy = if setup.is_built_in { "give `--faults -controller`" } else { &declaration };
+        format!("The controller fails in this run. If it stands for a reliable service, {remedy}.")
+    })
+}
+
 /// The sentence that follows the evidence, if there is one.
 pub(crate) fn hint(setup: &Setup, evidence: &Evidence) -> Option<String> {
+    // Nobody can add a declaration to such a model.
+    if setup.is_built_in {
+        return None;
+    }
     let entries = evidence.facts().iter().filter_map(|(_, fact)| match *fact {
         Fact::Entry(entry) => entry,
         _ => None,

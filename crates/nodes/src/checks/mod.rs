@@ -19,14 +19,14 @@ mod unjudged;
 mod unlogged;
 mod weak;
 
-pub(crate) use applicable::{named, not_applicable, properties};
-pub(crate) use hints::hint;
+pub(crate) use applicable::{left_out, named, properties};
+pub(crate) use hints::{hint, on_controller};
 pub(crate) use names::NodeNames;
 pub(crate) use own::FREE;
 pub(crate) use situations::{
-    OPEN_CHANGE, SITUATIONS, counter_of, routinely_skipped, situation_bits, situations,
-    situations_of_proofs,
+    SITUATIONS, kinds_of_tests, routinely_skipped, situation_bits, situations, situations_of_proofs,
 };
+pub(crate) use unjudged::Unjudged;
 
 use crate::api::call::Call;
 use crate::progress::{Reason, Recovered};
@@ -48,7 +48,6 @@ use linearizability::Linearizability;
 use log_watch::LogWatch;
 use own::{COMMITTED_VALUES, LINEARIZABLE};
 use situations::Situations;
-use unjudged::Unjudged;
 
 /// The kind of a violation that a program has found itself.
 pub(crate) const REPORTED: &str = "reported";
@@ -75,9 +74,11 @@ pub(crate) struct Checks {
     selection: Selection,
     situations: Option<Box<Situations>>,
     pub unjudged: Unjudged,
+    /// Whether a fault has hit the controller. Only reports read it.
+    pub has_hit_controller: bool,
 }
 
-clone_in_place!(Checks: copied {} cloned { log, clients, commits, checks_recovery, selection, situations, unjudged });
+clone_in_place!(Checks: copied {} cloned { log, clients, commits, checks_recovery, selection, situations, unjudged, has_hit_controller });
 
 impl Checks {
     pub(crate) fn new(
@@ -98,8 +99,16 @@ impl Checks {
         let situations = (simulator.counted_situations != 0)
             .then(|| Box::new(Situations::new(log.as_deref().map(LogWatch::logs))));
         let unjudged = Unjudged::default();
-        let mut checks =
-            Self { log, clients, commits, checks_recovery, selection, situations, unjudged };
+        let mut checks = Self {
+            log,
+            clients,
+            commits,
+            checks_recovery,
+            selection,
+            situations,
+            unjudged,
+            has_hit_controller: false,
+        };
         checks.check_commits(simulator, findings);
         checks
     }
@@ -121,6 +130,10 @@ impl Checks {
     #[inline]
     pub(crate) fn situations(&self) -> Option<&Situations> {
         self.situations.as_deref()
+    }
+
+    pub(crate) fn situations_mut(&mut self) -> Option<&mut Situations> {
+        self.situations.as_deref_mut()
     }
 
     /// The level of an open request, if that is weak and the log is checked.
@@ -176,6 +189,7 @@ impl Checks {
                 log.check(simulator, world, (step, effects), situations, findings);
             });
         }
+        self.has_hit_controller |= step.hits_controller();
         if let Some(situations) = &mut self.situations {
             situations.note(
                 &simulator,

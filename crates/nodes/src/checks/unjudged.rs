@@ -1,40 +1,55 @@
-//! What a recovery has not judged, for the report of one run. A search counts it instead.
+//! What the recovery of one run has not judged.
 
-use super::situations::{OPEN_CHANGE, counter_of};
+use super::situations::{OPEN_CHANGE, counter_of, is_limit, name_of};
 use crate::progress::report::remedy;
-use crate::progress::{Reason, Recovered};
+use crate::progress::{Reason, Recovered, Timeout};
 use crate::world::setup::Setup;
-use highwater_base::text::lasting;
-use highwater_engine::panel::{Notice, Notices};
-use highwater_engine::test_scope::{NOT_JUDGED, counter_in_words};
+use highwater_engine::result::{Cause, Gap};
+use highwater_engine::test_scope::counter_in_words;
 
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Unjudged {
     reason: Option<Reason>,
+    /// Only a run shows which timer is too long for a load, because a role or a write may set it.
+    timeout: Option<Timeout>,
     has_open_change: bool,
 }
 
 impl Unjudged {
     pub(crate) const fn of(recovered: &Recovered) -> Self {
-        Self { reason: recovered.unjudged(), has_open_change: recovered.has_open_change }
+        let Recovered { timeout, has_open_change, .. } = *recovered;
+        Self { reason: recovered.unjudged(), timeout, has_open_change }
     }
 
-    /// Adds its notices to those that are there.
-    pub(crate) fn report(self, setup: &Setup, notices: &mut Notices) {
-        let notice = |counter: &str, words| {
-            let heading = lasting(counter_in_words(counter).replace("not_judged.", NOT_JUDGED));
-            Notice { heading, words }
+    /// The counter, the cause and the remedy of each skipped check.
+    fn skipped(self, setup: &Setup) -> impl Iterator<Item = (&'static str, Cause, Option<String>)> {
+        let stress = self.reason.map(|reason| {
+            let remedy = match reason {
+                Reason::LongWindow | Reason::LongLoad | Reason::SuspectedStall => {
+                    self.timeout.and_then(|it| remedy::of_long_timeout(setup, it))
+                }
+                Reason::Saturated => remedy::of_saturation(setup),
+                _ => None,
+            };
+            // It is the run's only test of progress.
+            let cause = if is_limit(reason) { Cause::NeverJudged } else { Cause::NotJudged };
+            (counter_of(reason), cause, remedy)
+        });
+        let change = || (OPEN_CHANGE, Cause::NotChecked, Some(remedy::of_open_change(setup)));
+        stress.into_iter().chain(self.has_open_change.then(change))
+    }
+
+    /// The remedies for a search, each after the counter of such runs.
+    pub(crate) fn remedies(self, setup: &Setup) -> impl Iterator<Item = (&'static str, String)> {
+        self.skipped(setup).filter_map(|(counter, _, remedy)| Some((counter, remedy?)))
+    }
+
+    /// The gaps of the run alone.
+    pub(crate) fn gaps(self, setup: &Setup) -> Vec<Gap> {
+        let gap = |(counter, cause, remedy): (_, Cause, _)| Gap {
+            remedy,
+            ..cause.gap(counter_in_words(name_of(counter)))
         };
-        let stress =
-            self.reason.map(|it| notice(counter_of(it), "this run is no test of that".into()));
-        let change =
-            self.has_open_change.then(|| notice(OPEN_CHANGE, remedy::of_open_change(setup)));
-        if stress.is_none() && change.is_none() {
-            return;
-        }
-        let earlier = notices.now().to_vec();
-        if let Some(all) = notices.renew(u64::MAX) {
-            all.extend(earlier.into_iter().chain(stress).chain(change));
-        }
+        self.skipped(setup).map(gap).collect()
     }
 }

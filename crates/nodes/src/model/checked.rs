@@ -21,8 +21,7 @@ use highwater_engine::run::{NO_PANIC, caught};
 use highwater_engine::search::Sequences;
 use highwater_engine::search::shrink::Target;
 use highwater_engine::symmetry;
-use highwater_engine::test_scope::TestScope;
-use highwater_engine::vocabulary::Claim;
+use highwater_engine::test_scope::{Method, Remarks, TestScope};
 use highwater_invariants::{Evidence, Findings, PropertyId, Renaming, Selection};
 
 impl<N: Node> Nodes<N> {
@@ -37,8 +36,13 @@ impl<N: Node> Nodes<N> {
     ) -> Outcome {
         let copy = (OwnGhost::<N>::LOOKS_AT_STEPS && before.is_none()).then(|| cluster.clone());
         cluster.world.note_epochs(self.simulator(), step, effects);
+        let counting = ghost.checks.situations();
+        let look = counting.and_then(|it| it.commands.look(&self.setup, &cluster.world, step));
         let outcome = cluster.apply(self, step, effects, None);
         if !outcome.is_refused() {
+            if let Some((before, situations)) = look.zip(ghost.checks.situations_mut()) {
+                situations.commands.note(&self.setup, &cluster.world, step, before);
+            }
             ghost.checks.check(self.simulator(), &cluster.world, step, effects, findings);
             if !N::PROPERTIES.is_empty() {
                 ghost.own.check(
@@ -84,16 +88,13 @@ impl<N: Node> Checked for Nodes<N> {
         checks::properties(&self.setup).chain(OwnGhost::<N>::properties()).collect()
     }
 
-    fn not_applicable(&self) -> Vec<(&'static str, &'static str)> {
-        checks::not_applicable(&self.setup)
+    fn test_scope(&self, method: Method) -> TestScope {
+        scope::of(self, method)
     }
 
-    fn left_open(&self, is_search: bool) -> Vec<(String, String)> {
-        scope::by_topic(self, is_search)
-    }
-
-    fn test_scope(&self, is_search: bool) -> Option<TestScope> {
-        Some(scope::of(self, is_search))
+    fn remarks(&self, Ghost { checks, .. }: &Ghost<N>) -> Remarks {
+        let advice = checks::on_controller(&self.setup).filter(|_| checks.has_hit_controller);
+        Remarks { unjudged: checks.unjudged.gaps(&self.setup), advice }
     }
 
     fn usual(&self) -> Selection {
@@ -341,10 +342,6 @@ impl<N: Node> Checked for Nodes<N> {
         self.setup.declared.counts_from_zero
     }
 
-    fn can_test(&self, claim: Claim, fixed: &Fixed) -> bool {
-        !fixed.contains(STRESS) || self.setup.stress.tests(claim)
-    }
-
     fn absent_kinds(&self) -> Vec<&'static str> {
         let is_absent = |&kind: &usize| {
             if step::OPTIONAL.contains(&kind) {
@@ -357,7 +354,6 @@ impl<N: Node> Checked for Nodes<N> {
 
     fn take_notice(&self, _cluster: &Cluster<N>, ghost: &Ghost<N>, notices: &mut Notices) {
         ghost.checks.report_losses(&NodeNames(&self.setup), notices);
-        ghost.checks.unjudged.report(&self.setup, notices);
     }
 
     fn identify_ghost(&self, ghost: &Ghost<N>, words: &mut Words) {

@@ -1,10 +1,9 @@
 //! Plays a recovery under the checks.
 
+use crate::checks::Unjudged;
 use crate::checks::ghost::Ghost;
-use crate::checks::{OPEN_CHANGE, counter_of};
 use crate::progress::plan::Stress;
-use crate::progress::report::remedy;
-use crate::progress::{self, Executor, Halt, Reason, Recovered};
+use crate::progress::{self, Executor, Halt, Recovered};
 use crate::world::{Effects, World};
 use crate::{Cluster, Node, Nodes, Step};
 use highwater_engine::model::{Checked, Outcome, Words};
@@ -92,16 +91,10 @@ impl<'p, N: Node> Checking<'p, N> {
     }
 
     fn note_remedies(&self, recovered: &Recovered) {
-        if recovered.has_open_change {
-            watch::note_remedy(OPEN_CHANGE, remedy::of_open_change(&self.model.setup));
-        }
-        // Only a run shows which timer is too long for a load, because a role or a write may set it.
-        if let Some(reason @ (Reason::LongWindow | Reason::LongLoad | Reason::SuspectedStall)) =
-            recovered.unjudged()
-            && let Some(timeout) = recovered.timeout
-            && let Some(remedy) = remedy::of_long_timeout(&self.model.setup, timeout)
-        {
-            watch::note_remedy(counter_of(reason), remedy);
+        let setup = &self.model.setup;
+        let unjudged = Unjudged::of(recovered);
+        for (counter, remedy) in unjudged.remedies(setup) {
+            watch::note_remedy(counter, remedy);
         }
     }
 }

@@ -47,6 +47,8 @@ pub struct Hosted {
     pub counts_from_zero: bool,
     /// Whether a search should draw few cases of `responsive`, because each takes long.
     pub has_few_cases: bool,
+    /// Returns the limit that a step has exceeded so far, if one has.
+    pub exceeded_limit: Option<fn() -> Option<String>>,
 }
 
 pub(crate) type Draw = serde_json::Map<String, serde_json::Value>;

@@ -108,8 +108,10 @@ impl Hosted {
         Fault::with(Attribute::Reported).map(Fault::name).collect()
     }
 
-    /// Makes the present faults the model's defaults.
-    pub fn declare_faults<N: Node>(model: &mut Nodes<N>) {
+    /// Makes the present faults the model's defaults. `list` is the text by which the program has changed them.
+    pub fn declare_faults<N: Node>(model: &mut Nodes<N>, list: &str) {
+        let is_whole = !list.is_empty() && !list.trim_start().starts_with(['+', '-']);
+        model.setup.states_controller_fault = is_whole || list.contains(Fault::Controller.name());
         model.setup.declared_faults = model.setup.faults;
     }
 

@@ -1,7 +1,9 @@
 //! The table of the kinds of steps.
 
+use crate::Id;
 use crate::api::faults::Attribute;
 use crate::{Fault, Step};
+use highwater_engine::model::Operation;
 use highwater_engine::model::{Class, Kind};
 use std::ops::Range;
 
@@ -154,4 +156,12 @@ pub(crate) const fn kind_of(class: Class) -> Kind {
 /// The classes of faults, each with its fault.
 pub(crate) fn fault_classes() -> impl Iterator<Item = (Class, Fault)> {
     (0..CLASSES.len()).map(Class).filter_map(|class| Some((class, fault_of(kind_of(class))?)))
+}
+
+impl Step {
+    /// Whether it is a pause, a crash or a power loss of the controller.
+    #[inline]
+    pub(crate) fn hits_controller(&self) -> bool {
+        is_fault(self.kind(), Attribute::HitsController) && self.node() == Some(Id::CONTROLLER)
+    }
 }

@@ -39,6 +39,10 @@ pub(crate) struct Setup {
     pub faults: Faults,
     /// The faults before any option or file has changed them.
     pub declared_faults: Faults,
+    /// Whether the model itself says if its controller fails.
+    pub states_controller_fault: bool,
+    /// Whether its users cannot change its code, so that only options are remedies.
+    pub is_built_in: bool,
     /// The most equal messages that a link holds, if messages can be lost.
     pub copies: u8,
     pub has_writes: bool,
@@ -175,11 +179,13 @@ pub(crate) enum Part {
     HungDisks,
     /// Of `broken-links`: the controller hears a leader that does not hear the controller, or hears no replica.
     DeafLeaders,
+    /// Of the claims of progress: service while requests overlap.
+    Loads,
 }
 
 impl Part {
     /// The names in `except` and in reports.
-    pub(crate) const NAMES: [&'static str; 9] = [
+    pub(crate) const NAMES: [&'static str; 10] = [
         "catch-up",
         "follower-hw",
         "fresh-reads",
@@ -189,6 +195,7 @@ impl Part {
         "broken-links",
         "hung-disks",
         "deaf-leaders",
+        "loads",
     ];
 
     pub(crate) const GRAY: [Self; 3] = [Self::BrokenLinks, Self::HungDisks, Self::DeafLeaders];
@@ -235,6 +242,22 @@ impl Setup {
     pub(crate) fn stated_timeout(&self) -> u64 {
         let round = u64::from(self.recovery_ticks).div_ceil(RECOVERY_ROUNDS).max(1);
         round.max(self.longest_timeout.unwrap_or(0).into())
+    }
+
+    /// Whether the controller fails, although the model has not said so.
+    pub(crate) fn fails_controller_by_default(&self) -> bool {
+        !self.states_controller_fault && self.declared_faults.has(Fault::Controller)
+    }
+
+    /// Whether a search tests the claim of [`Nodes::serving_under_load`](crate::Nodes::serving_under_load).
+    pub(crate) const fn tests_load(&self) -> bool {
+        self.serves_under_load && self.checks(Part::Loads)
+    }
+
+    /// The name of each command of an operator. A name may repeat.
+    pub(crate) fn commands(&self) -> impl Iterator<Item = &'static str> {
+        let roles = std::iter::once(&self.replica).chain(&self.controller);
+        roles.flat_map(|it| it.actions).map(|it| it.name())
     }
 
     /// Whether a case can have a slow follower. Its baseline run cuts that follower off.

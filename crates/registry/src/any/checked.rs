@@ -7,8 +7,7 @@ use highwater_engine::explore::{Expand, Exploration};
 use highwater_engine::model::{Checked, Fixed, Outcome, Places, RunFacts, Words};
 use highwater_engine::panel::{Notices, Story};
 use highwater_engine::search::shrink::{Case, Target};
-use highwater_engine::test_scope::TestScope;
-use highwater_engine::vocabulary::Claim;
+use highwater_engine::test_scope::{Method, Remarks, TestScope};
 use highwater_types::{Evidence, Findings, PropertyId, Renaming, Selection};
 
 use crate::any::forward::forward;
@@ -35,16 +34,12 @@ forward! {
             Checked::usual_of_states(self)
         }
 
-        fn not_applicable(&self) -> Vec<(&'static str, &'static str)> {
-            Checked::not_applicable(self)
+        fn test_scope(&self, method: Method) -> TestScope {
+            Checked::test_scope(self, method)
         }
 
-        fn left_open(&self, is_search: bool) -> Vec<(String, String)> {
-            Checked::left_open(self, is_search)
-        }
-
-        fn test_scope(&self, is_search: bool) -> Option<TestScope> {
-            Checked::test_scope(self, is_search)
+        fn remarks(&self, ghost: &AnyGhost) -> Remarks {
+            Checked::remarks(self, ghost.of::<M>())
         }
 
         fn must_be_seen(&self) -> Selection {
@@ -172,10 +167,6 @@ forward! {
 
         fn counts_from_zero(&self) -> bool {
             Checked::counts_from_zero(self)
-        }
-
-        fn can_test(&self, claim: Claim, fixed: &Fixed) -> bool {
-            Checked::can_test(self, claim, fixed)
         }
 
         fn absent_kinds(&self) -> Vec<&'static str> {

@@ -6,6 +6,7 @@ use crate::output::{Details, Output, known, summary, words};
 use crate::requirement::Answers;
 use highwater_base::text::{counted, printable, shell_quoted, typed};
 use highwater_cli::lab::width;
+use highwater_render::paragraph;
 
 /// The number of things to do that fit the first screen.
 const ACTIONS_SHOWN: usize = 3;
@@ -13,12 +14,7 @@ const ACTIONS_SHOWN: usize = 3;
 const ALIGNED_MAX: usize = 50;
 
 fn wrapped(text: &str, indent: usize) -> String {
-    let indent = " ".repeat(indent);
-    let options = textwrap::Options::new(width().max(40))
-        .subsequent_indent(&indent)
-        .break_words(false)
-        .word_splitter(textwrap::WordSplitter::NoHyphenation);
-    textwrap::fill(text, options) + "\n"
+    paragraph("", text.split(' '), indent, width().max(40))
 }
 
 /// Commands are never wrapped.

@@ -4,6 +4,7 @@ use super::{Explore, progress};
 use crate::lab::deadline::print_deadline;
 use crate::lab::options::{require_no_second_phase, require_writable, thread_pool};
 use crate::lab::output::{print_json, warn_of_overflow};
+use crate::lab::typed::Typed;
 use crate::lab::{Exit, Failed, Pages, interrupt, memory};
 use crate::report::{Finding, ProofReport};
 use highwater_base::stop;
@@ -20,7 +21,7 @@ const LADDER_TIME: Duration = Duration::from_secs(90);
 const SHRINK_TIME: Duration = Duration::from_secs(30);
 
 impl Explore {
-    pub(super) fn prove<M: Checked>(&self, model: &M) -> Result<Exit, Failed> {
+    pub(super) fn prove<M: Checked>(&self, model: &M, typed: &Typed) -> Result<Exit, Failed> {
         require_no_second_phase(model)?;
         let selection = self.invariants.selection(model, model.usual_of_states())?;
         if self.invariants.names().iter().any(|it| it == PropertyId::Recovery.name()) {
@@ -47,7 +48,12 @@ impl Explore {
         bar.finish_and_clear();
         let (ladder, seconds) = (ladder?, started.elapsed().as_secs_f64());
         let report = ProofReport::of(model, &task, &ladder, interrupt::is_requested());
-        self.tell_proof(&report, ladder.counterexample.as_ref().map(shrunk).as_slice(), seconds)?;
+        self.tell_proof(
+            &report,
+            ladder.counterexample.as_ref().map(shrunk).as_slice(),
+            seconds,
+            typed,
+        )?;
         if report.exit() == Exit::Clean {
             warn_of_overflow(model, self.json)?;
         }
@@ -59,8 +65,9 @@ impl Explore {
         report: &ProofReport<'_, M>,
         findings: &[Finding<M>],
         seconds: f64,
+        typed: &Typed,
     ) -> Result<(), Failed> {
-        let saved = self.save(findings, &|pages| report.html(pages, seconds));
+        let saved = self.save(findings, &|pages| report.html(pages, seconds, typed));
         let files = saved.as_deref().unwrap_or_default();
         if self.json {
             let mut json = report.json(findings.first());
@@ -71,7 +78,7 @@ impl Explore {
             let told =
                 |it: &Finding<M>| Picture::of(&it.file).coloured_text_of_the_expected(TEXT_WIDTH);
             let run = findings.first().map_or(String::new(), |it| told(it) + "\n");
-            self.print(&run, &report.summary(seconds), findings, files)?;
+            self.print(&run, &report.summary(seconds, typed), findings, files)?;
         }
         saved.map(drop)
     }

@@ -5,7 +5,7 @@
 
 use crate::lab::Failed;
 use crate::lab::options::ModelArguments;
-use crate::report::{Ending, Stage};
+use crate::report::{Ending, Stage, is_fault_parameter};
 use highwater_engine::model::{Checked, Parameter, Scope};
 use highwater_registry::Registration;
 
@@ -45,21 +45,29 @@ impl<M: Checked> Configuration<M> {
             Scope::Model => one.is_told(model),
             _ => given.parameters.iter().any(|(option, _)| *option == one.option()),
         });
-        let shown = shown.iter().map(|one| format!(", {} {}", one.heading(), one.in_words(model)));
         let (name, title) = (model.name(), model.title());
-        let mut did = if title.contains(name) { title } else { format!("{name} {title}") };
-        did.extend(shown);
+        let title = if title.contains(name) { title } else { format!("{name} {title}") };
+        let mut remarks = String::new();
         let varied = model.varied(&model.fixed_parameters()).join(", ").replace('_', " ");
-        did.extend((!varied.is_empty()).then(|| format!("; some runs vary {varied}")));
+        remarks.extend((!varied.is_empty()).then(|| format!("; some runs vary {varied}")));
         let (usual, strict) = (&registered.model, &registered.strict);
         let mut others = differing(model, usual);
         others.retain(|one| one.get(model) == one.get(strict) && one.get(usual) != "");
         if !others.is_empty() {
-            did.push_str(&format!("; unlike `search`, which has {}", as_options(&others, usual)));
+            remarks
+                .push_str(&format!("; unlike `search`, which has {}", as_options(&others, usual)));
         } else if model.title() == strict.title() && model.title() != usual.title() {
-            did.push_str(&format!("; unlike `search`, which checks {}", usual.title()));
+            remarks.push_str(&format!("; unlike `search`, which checks {}", usual.title()));
         }
-        Stage { name: Stage::CONFIGURATION.into(), ending: Ending::Ran, did, seconds: 0.0 }
+        let with = |is_told: &dyn Fn(&&Parameter<M>) -> bool| {
+            let told = shown
+                .iter()
+                .filter(is_told)
+                .map(|one| format!(", {} {}", one.heading(), one.in_words(model)));
+            format!("{title}{}{remarks}", told.collect::<String>())
+        };
+        let brief = model.has_nodes().then(|| with(&|it| !is_fault_parameter(it.name())));
+        Stage { brief, ..Stage::new(Stage::CONFIGURATION, Ending::Ran, with(&|_| true)) }
     }
 }
 

@@ -5,6 +5,7 @@ use crate::report::{
     Ending, NightlyFinding, NightlyResult, NightlyVerdict, Stage, Symptoms, unsaved,
 };
 use highwater_base::text::{counted, cut, for_terminal, printable};
+use highwater_engine::result::Cause;
 
 /// Maximum number of causes that are printed.
 const CAUSES_MAX: usize = 10;
@@ -138,6 +139,11 @@ impl Text<'_> {
             files.push(format!("a page for each finding: {index}"));
         }
         let has_failed = self.result.stages.iter().any(|stage| stage.ending == Ending::NotRun);
+        let has_limit = self
+            .result
+            .why_undecided
+            .iter()
+            .any(|it| [Cause::Limit, Cause::NeverJudged].contains(&it.cause));
         let next = match self.result.verdict {
             _ if summaries.is_empty() => "make the folder of --out writable, and run again",
             NightlyVerdict::Violated if has_pages => {
@@ -147,6 +153,7 @@ impl Text<'_> {
             NightlyVerdict::Incomplete if !self.result.findings.is_empty() => {
                 "find out why that step does not end: its scenario leads there"
             }
+            NightlyVerdict::Incomplete if has_limit => "close the first gap, and run again",
             NightlyVerdict::Incomplete if has_failed => {
                 "see the stages marked NOT RUN, and run again"
             }

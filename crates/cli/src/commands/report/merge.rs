@@ -49,11 +49,7 @@ impl Merge {
         } else {
             print(&whole.text_showing(self.show_coverage))?;
         }
-        let missing = whole.missing();
-        if let Some(missing) = &missing {
-            error(&format!("incomplete: {missing}"));
-        }
-        let is_complete = if missing.is_none() { Exit::Clean } else { Exit::Undecided };
-        Ok(is_complete.and(whole.verdict.into()))
+        whole.missing().inspect(|missing| error(&format!("incomplete: {missing}")));
+        Ok(whole.verdict.into())
     }
 }

@@ -5,6 +5,7 @@ use crate::lab::{Exit, Failed};
 use crate::nightly::update_issues;
 use crate::report::{NIGHTLY_FORMAT, NightlyResult};
 use clap::Args;
+use highwater_engine::result::Verdict;
 use highwater_engine::scenario::ScenarioError;
 use serde_json::json;
 use std::path::{Path, PathBuf};
@@ -56,7 +57,7 @@ impl Nightly {
                 return Err(Failed::from(updates.errors.join("\n")));
             }
         }
-        Ok(whole.verdict.into())
+        Ok(Verdict::from(whole.verdict).into())
     }
 }
 

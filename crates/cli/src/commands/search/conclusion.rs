@@ -1,4 +1,4 @@
-//! Ends a search: saves its findings, prints its result, and chooses the exit code.
+//! Ends a search: saves its findings, and prints its result.
 
 use super::findings::Findings;
 use super::run::SearchRun;
@@ -8,14 +8,18 @@ use crate::lab::pages::Pages;
 use crate::lab::{Exit, Failed, interrupt};
 use crate::report::{
     CandidateResult, Coverage, Finding, GRAVE, GroupResult, SEARCH_FORMAT, SearchResult,
-    SearchVerdict, picture_of, survey, worth_shrinking,
+    picture_of, save_undecided, survey, worth_shrinking,
 };
 use highwater_base::own_files::cannot_write;
 use highwater_base::stop;
+use highwater_base::text::{shell_quoted, typed};
 use highwater_engine::model::Checked;
+use highwater_engine::result::{Cause, Gap, Verdict};
+use highwater_engine::scenario::Found;
 use highwater_engine::search::shrink::Target;
 use highwater_engine::search::{Ended, Group, Groups, Results, Shrunk};
 use highwater_engine::system::nondeterminism;
+use highwater_engine::watch::UndecidedRun;
 use serde_json::{Value, json};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -59,10 +63,11 @@ impl<M: Checked> SearchRun<'_, M> {
         if unsaved.is_none() {
             self.sighted.remove();
         }
-        let result = self.result(results, groups, searched);
+        let mut result = self.result(results, groups, searched);
+        result.undecided_run = self.save_undecided(&result);
         let mut findings = shown(&result, &saved);
         let next = found.report(&result, &findings)?;
-        let exit = self.exit(&result, results)?;
+        self.explain(&result, results)?;
         for printed in found.printed() {
             if findings.iter().all(|it| it.1.file_name() != printed.1.file_name()) {
                 findings.push(printed);
@@ -75,7 +80,7 @@ impl<M: Checked> SearchRun<'_, M> {
             print(&(certificates + &next))?;
         }
         // Findings are shown even if they cannot be saved.
-        unsaved.map_or(Ok(exit), Err)
+        unsaved.map_or(Ok(result.verdict.into()), Err)
     }
 
     /// Writes a page for each finding and one for the coverage, if requested.
@@ -153,12 +158,16 @@ impl<M: Checked> SearchRun<'_, M> {
         let mut result = SearchResult {
             format: SEARCH_FORMAT.into(),
             verdict: match results.ended {
-                Ended::Unsound(_) => SearchVerdict::Nondeterministic,
-                _ if nondeterminism().is_some() => SearchVerdict::Nondeterministic,
-                Ended::Interrupted if interrupt::is_requested() => SearchVerdict::Interrupted,
-                // Provisional: `conclude` also considers findings, and whether anything was checked.
-                Ended::Interrupted | Ended::Complete | Ended::Stopped => SearchVerdict::Clean,
+                Ended::Unsound(_) => Verdict::Nondeterministic,
+                _ if nondeterminism().is_some() => Verdict::Nondeterministic,
+                Ended::Interrupted if interrupt::is_requested() => Verdict::Interrupted,
+                // `conclude` finds out whether there is evidence for more.
+                Ended::Interrupted | Ended::Complete | Ended::Stopped => Verdict::Undecided,
             },
+            why_undecided: Vec::new(),
+            unfinished: self.cut_off(searched).into_iter().collect(),
+            undecided_run: None,
+            typed: Some(self.typed.clone()),
             model: self.model.name().into(),
             variant: self.model.title(),
             seed: self.search.seed,
@@ -177,25 +186,20 @@ impl<M: Checked> SearchRun<'_, M> {
             timing: json!({"seconds": seconds, "operations_per_second": operations as f64 / seconds}),
         };
         result.conclude();
-        // A run that fails to recover takes longest, so it is the most likely one to be cut off.
-        if result.verdict == SearchVerdict::Clean
-            && self.sighted.sightings.cut_off().is_some_and(|(time, _)| 2 * time > searched)
-        {
-            result.verdict = SearchVerdict::Undecided;
-        }
         result
     }
 
-    /// The exit code. Prints the reasons that the result does not show.
-    fn exit(&self, result: &SearchResult, results: &Results) -> Result<Exit, Failed> {
-        let checked: Vec<_> = self.selection.among(&self.model.properties()).collect();
-        let coverage = result.counts();
-        let mut open = coverage.not_covered();
-        open.retain(|name| checked.iter().any(|property| property.name() == name));
-        // Like `--invariant`, `--stress` selects what must be tested.
-        let fixed = self.model.fixed_parameters();
-        open.extend(coverage.unmet_claims(|claim| self.model.can_test(claim, &fixed)));
-        if result.verdict == SearchVerdict::Clean {
+    /// The gap of a run that time has cut off after most of the search. One that fails to recover takes longest.
+    fn cut_off(&self, searched: Duration) -> Option<Gap> {
+        let (_, sequence) =
+            self.sighted.sightings.cut_off().filter(|&(time, _)| 2 * time > searched)?;
+        let gap = Cause::Unfinished.gap(format!("time has cut off sequence {sequence}"));
+        Some(gap.closed_by(format!("`--sequences {}` in place of `--for`", sequence + 1)))
+    }
+
+    /// Prints the particulars that only this process knows.
+    fn explain(&self, result: &SearchResult, results: &Results) -> Result<(), Failed> {
+        if result.verdict == Verdict::Clean {
             warn_of_overflow(&self.model, self.search.json)?;
         }
         if let Ended::Unsound(unsound) = &results.ended {
@@ -212,26 +216,28 @@ impl<M: Checked> SearchRun<'_, M> {
                 sequence + 1
             ));
         }
-        if result.findings.is_empty() && !coverage.undecided().is_empty() {
-            self.save_undecided();
-        }
-        let exit = Exit::from(result.verdict);
-        let is_missed = self.search.require_coverage && !open.is_empty();
-        if exit == Exit::Clean && is_missed {
-            error(&format!("not tested: {}", open.join(", ")));
-            return Ok(Exit::Undecided);
-        }
-        if let Some(covered) = &self.search.until_covered
-            && exit == Exit::Clean
-            && results.ended != Ended::Stopped
-        {
+        Ok(())
+    }
+
+    /// Saves the first run that has reached a limit, and says which. Returns its file.
+    fn save_undecided(&self, result: &SearchResult) -> Option<PathBuf> {
+        let UndecidedRun { sequence, limit } = self.sighted.sightings.first_undecided()?;
+        let has_limit = result.check_result().gaps.iter().any(|it| it.cause == Cause::Limit);
+        (has_limit && result.findings.is_empty()).then_some(())?;
+        let why = limit.map_or_default(|limit| format!(": {limit}"));
+        error(&format!("sequence {sequence} is undecided{why}"));
+        let found = Found { seed: self.search.seed, sequence };
+        let file = save_undecided(&**self.source, found, &self.search.out)?
+            .inspect_err(|why| error(why))
+            .ok()?;
+        if self.search.json {
             error(&format!(
-                "--until-covered {}: the search ended before it reached this share",
-                covered.typed
+                "to see it: {} replay {}",
+                typed(),
+                shell_quoted(&file.to_string_lossy())
             ));
-            return Ok(Exit::Undecided);
         }
-        Ok(exit)
+        Some(file)
     }
 }
 

@@ -2,6 +2,7 @@
 
 use super::sighted::UnshrunkRuns;
 use super::{Search, progress};
+use crate::lab::typed::Typed;
 use crate::lab::{Exit, Failed};
 use crate::report::{Finding, unshrunk};
 use highwater_base::{parallel, stop};
@@ -21,6 +22,7 @@ const TRIES: usize = 16;
 /// A search of the model `M`.
 pub(super) struct SearchRun<'s, M: Checked> {
     pub(super) search: &'s Search,
+    pub(super) typed: &'s Typed,
     /// The model; sequences may draw some of its parameters.
     pub(super) model: M,
     pub(super) source: Arc<Box<dyn Source<M> + Send>>,
@@ -137,6 +139,9 @@ impl<M: Checked> SearchRun<'_, M> {
         }
         if let Some(covered) = &search.until_covered {
             options["until_covered"] = covered.typed.as_str().into();
+        }
+        if search.require_coverage {
+            options["require_coverage"] = true.into();
         }
         let fixed = self.model.fixed_parameters().to_json();
         if !fixed.is_empty() {

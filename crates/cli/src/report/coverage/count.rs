@@ -1,39 +1,25 @@
 //! Turns the tally of a search into its coverage.
 
-use super::{Coverage, InvariantCounts, Named, OperationCounts};
-use crate::report::summary::scope_of;
-use highwater_base::account::UNCHECKED;
+use super::{Coverage, InvariantCounts, Named, OperationCounts, StoredScope};
 use highwater_engine::model::{Checked, Kind};
 use highwater_engine::run::NO_PANIC;
 use highwater_engine::search::{Answered, Tally};
-use highwater_engine::test_scope::TestScope;
+use highwater_engine::test_scope::{Method, TestScope};
 use highwater_types::{PropertyId, Selection};
-use serde_json::{Map, Value, json};
+use serde_json::{Value, json};
 use std::collections::BTreeMap;
-
-/// What a model leaves out of every search. Finding that out can take a step of the model.
-pub(crate) struct Limitations {
-    reasons: Option<Value>,
-    scope: Option<TestScope>,
-}
-
-impl Limitations {
-    pub(crate) fn of<M: Checked>(model: &M) -> Self {
-        Self { reasons: not_applicable_json(model, true), scope: scope_of(model, true) }
-    }
-}
 
 impl Coverage {
     pub(crate) fn of<M: Checked>(model: &M, tally: &Tally, selection: Selection) -> Self {
-        Self::within(model, tally, selection, &Limitations::of(model))
+        Self::within(model, tally, selection, model.test_scope(Method::Search))
     }
 
-    /// The same with known limitations.
+    /// The same with a known scope. Finding that out can take a step of the model.
     pub(crate) fn within<M: Checked>(
         model: &M,
         tally: &Tally,
         selection: Selection,
-        limitations: &Limitations,
+        scope: TestScope,
     ) -> Self {
         let facts = model.facts();
         let absent = model.absent_kinds();
@@ -52,8 +38,7 @@ impl Coverage {
                 .collect(),
             branches: facts.branches.iter().copied().zip(tally.branches).collect(),
             halted_sequences: Some(tally.halted),
-            not_applicable: limitations.reasons.as_ref().map_or_default(Named::read),
-            test_scope: limitations.scope.clone(),
+            scope: StoredScope::of(scope),
             remedies: Named::default(),
             counters: counters(tally, model.run_facts().counted),
         }
@@ -100,16 +85,4 @@ fn counters(tally: &Tally, paths: &[&str]) -> Value {
         *counter = tally.counted.get(number).copied().unwrap_or_default().into();
     }
     counters
-}
-
-/// The invariants that cannot apply and whatever else is left open, each with its reason.
-pub(in crate::report) fn not_applicable_json<M: Checked>(
-    model: &M,
-    is_search: bool,
-) -> Option<Value> {
-    let reasons =
-        model.not_applicable().into_iter().map(|(name, why)| (name.to_owned(), why.into()));
-    let open = model.left_open(is_search).into_iter();
-    let reasons = reasons.chain(open.map(|(name, how)| (name, format!("{UNCHECKED}{how}").into())));
-    Some(reasons.collect::<Map<_, _>>()).filter(|reasons| !reasons.is_empty()).map(Value::Object)
 }

@@ -3,27 +3,20 @@
 //! The public results hold it as JSON. [`Coverage`] writes that JSON, and reads it.
 
 mod count;
+mod gaps;
 mod named;
+mod stored_scope;
 mod text;
 
-pub(crate) use count::Limitations;
-pub(super) use count::not_applicable_json;
 pub(super) use named::Named;
+pub(super) use stored_scope::{NOT_APPLICABLE, StoredScope, TEST_SCOPE};
 pub(crate) use text::coverage_text;
 
-use crate::report::summary::scope_from_reasons;
-use highwater_engine::test_scope::TestScope;
+use highwater_engine::test_scope::{FAULTS_HAPPENED, TestScope};
 use highwater_engine::vocabulary::Claim;
 use highwater_types::PropertyId;
-use serde::de::DeserializeOwned;
-use serde::{Deserialize, Deserializer, Serialize};
+use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
-
-/// The field of [`Coverage::not_applicable`], which the results of explorations have too.
-pub(super) const NOT_APPLICABLE: &str = "not_applicable";
-
-/// The field of [`Coverage::scope`], which they have too.
-pub(super) const TEST_SCOPE: &str = "test_scope";
 
 /// The field of [`Coverage::remedies`].
 pub(super) const REMEDIES: &str = "remedies";
@@ -36,6 +29,7 @@ pub(crate) const SITUATIONS: &str = "situations";
 const NOT_JUDGED: &str = "not_judged";
 const CLAIMED_FAULTS: &str = "claimed_faults";
 const CLAIMS: &str = "claims";
+const JUDGED: &str = "judged";
 
 /// What a search has tested. All counts can be summed over shards.
 #[derive(Default, Serialize, Deserialize)]
@@ -46,14 +40,9 @@ pub(crate) struct Coverage {
     pub invariants: Named<InvariantCounts>,
     /// The number of sequences that have reached each.
     pub branches: Named<u64>,
-    #[serde(deserialize_with = "if_well_formed")]
     pub halted_sequences: Option<u64>,
-    /// The invariants that cannot apply and whatever else is left open, each with its reason.
-    #[serde(skip_serializing_if = "Named::is_empty")]
-    pub not_applicable: Named<String>,
-    /// Only models of nodes have it.
-    #[serde(skip_serializing_if = "Option::is_none", deserialize_with = "if_well_formed")]
-    test_scope: Option<TestScope>,
+    #[serde(flatten)]
+    scope: StoredScope,
     /// What to do about some of the checks that were [waived](Self::not_judged).
     #[serde(skip_serializing_if = "Named::is_empty")]
     pub remedies: Named<String>,
@@ -109,12 +98,6 @@ fn counters_in(group: &Value) -> Vec<(String, u64)> {
     counters
 }
 
-fn if_well_formed<'de, D: Deserializer<'de>, T: DeserializeOwned>(
-    deserializer: D,
-) -> Result<Option<T>, D::Error> {
-    Value::deserialize(deserializer).map(|value| T::deserialize(value).ok())
-}
-
 impl InvariantCounts {
     fn is_undecided(&self) -> bool {
         self.undecided_sequences != Some(0)
@@ -122,31 +105,29 @@ impl InvariantCounts {
 }
 
 impl Coverage {
-    /// A missing count is 0.
+    /// Reads what this program has written, or what [`coverage_nonsense`] has accepted.
     pub(crate) fn read(json: &Value) -> Self {
-        Self::deserialize(json).unwrap_or_default()
+        Self::deserialize(json).expect("coverage is checked when its file is read")
     }
 
     pub(crate) fn to_json(&self) -> Value {
         json!(self)
     }
 
-    /// The faults that the searches have tried, and what they have left out.
+    /// The faults that the searches could have, and what they have left out.
     pub(crate) fn scope(&self) -> TestScope {
-        self.test_scope.clone().unwrap_or_else(|| scope_from_reasons(&self.not_applicable))
+        self.scope.scope()
     }
 
     pub(crate) fn with_scope(self, scope: TestScope) -> Self {
-        Self { test_scope: Some(scope), ..self }
+        Self { scope: StoredScope::of(scope), ..self }
     }
 
-    /// Whether so many sequences without this invariant or claim are too many to omit from a summary.
-    pub(crate) fn is_often_skipped(&self, check: &str, skipped: u64) -> bool {
-        match self.invariants.get(check) {
-            // Users expect an invariant in every run, so a third is many.
-            Some(invariant) => skipped > invariant.tested / 2,
-            None => skipped > self.claims().get(check).copied().unwrap_or(0),
-        }
+    /// The faults that some run has had. An earlier release has not counted them, and names the possible ones.
+    pub(crate) fn faults_happened(&self) -> Vec<String> {
+        let mut faults = self.scope().faults;
+        faults.retain(|it| self.counters[FAULTS_HAPPENED][it] != 0);
+        faults
     }
 
     /// The number of sequences that have reached each situation of nodes.
@@ -160,12 +141,12 @@ impl Coverage {
 
     /// The number of sequences that have tested each claim of progress.
     pub(crate) fn claims(&self) -> Named<u64> {
-        Named::read(&self.counters[CLAIMS])
+        Named::among(&self.counters[CLAIMS])
     }
 
     /// The number of sequences in which each check was waived.
     pub(crate) fn not_judged(&self) -> Named<u64> {
-        Named::read(&self.counters[NOT_JUDGED])
+        Named::among(&self.counters[NOT_JUDGED])
     }
 
     /// Adds the remedy for each check that was waived. `remedy_of` takes the JSON path of its counter.
@@ -195,17 +176,6 @@ impl Coverage {
         self.invariants.names_where(|it| it.tested > 0 && !it.is_undecided())
     }
 
-    /// The invariants that the checker gave up on in some sequence.
-    pub(crate) fn undecided(&self) -> Vec<&str> {
-        self.invariants.names_where(InvariantCounts::is_undecided)
-    }
-
-    /// The invariants whose premise never occurred, or whose checker reached its limit.
-    pub(crate) fn not_covered(&self) -> Vec<String> {
-        let names = self.invariants.names_where(|it| it.tested == 0 || it.is_undecided());
-        names.into_iter().map(str::to_owned).collect()
-    }
-
     /// The requested invariants whose premise never occurred, although no checker gave up on them. `asked_for` lists
     /// their names; an empty list means all.
     pub(crate) fn untested_of(&self, asked_for: &Value) -> Vec<String> {
@@ -217,10 +187,10 @@ impl Coverage {
         open
     }
 
-    /// The faults that a model claims to survive, and that have never happened; and its wanted claims that no run has
-    /// tried.
-    pub(crate) fn unmet_claims(&self, is_wanted: impl Fn(Claim) -> bool) -> Vec<String> {
-        let faults = Named::<u64>::read(&self.counters[CLAIMED_FAULTS]);
+    /// The faults that a model claims to survive, and that have never happened; and the claims that no run has
+    /// tested, although the options allow that.
+    pub(crate) fn unmet_claims(&self) -> Vec<String> {
+        let faults = Named::<u64>::among(&self.counters[CLAIMED_FAULTS]);
         let faults = faults.names_where(|&count| count == 0);
         let mut unmet: Vec<_> = faults.iter().map(|name| format!("the fault {name}")).collect();
         // Claims are parts of `recovery`, and a violation counts for no claim.
@@ -228,21 +198,19 @@ impl Coverage {
         if recovery.is_none_or(|it| it.tested == 0 || it.violated_sequences > 0) {
             return unmet;
         }
-        for claim in Claim::ALL {
+        let excluded = self.scope().excluded_claims;
+        for claim in
+            Claim::ALL.into_iter().filter(|claim| excluded.iter().all(|it| it != claim.name()))
+        {
             // With too few nodes, no longer search could test a failover.
             let is_possible =
                 claim != Claim::Failover || self.counter(Claim::NO_FAILOVER) <= Some(0);
-            if self.counter(claim.counter()) == Some(0) && is_possible && is_wanted(claim) {
+            if self.counter(claim.counter()) == Some(0) && is_possible {
                 unmet.push(claim.name().into());
             }
         }
         unmet
     }
-}
-
-/// Names of invariants whose premise never occurred, or whose checker reached its limit.
-pub fn not_covered(coverage: &Value) -> Vec<String> {
-    Coverage::read(coverage).not_covered()
 }
 
 /// Returns the place and description of a value that no run can produce, if there is one. Fields that decide the
@@ -259,9 +227,24 @@ pub(super) fn coverage_nonsense(coverage: &Value) -> Option<(String, String)> {
         let is_empty = rows.is_empty().then(|| (format!(".{part}"), "is empty".to_owned()));
         missing.or(is_empty)
     };
-    counts_of("operations", &["generated", "applied", "refused"]).or_else(|| {
-        counts_of("invariants", &["tested", "violated_sequences", "undecided_sequences"])
-    })
+    let malformed =
+        || Coverage::deserialize(coverage).err().map(|why| (String::new(), why.to_string()));
+    let groups = [SITUATIONS, NOT_JUDGED, CLAIMED_FAULTS, CLAIMS, JUDGED, FAULTS_HAPPENED];
+    let uncounted =
+        || groups.into_iter().find_map(|it| no_count_in(coverage.get(it)?, format!(".{it}")));
+    counts_of("operations", &["generated", "applied", "refused"])
+        .or_else(|| {
+            counts_of("invariants", &["tested", "violated_sequences", "undecided_sequences"])
+        })
+        .or_else(uncounted)
+        .or_else(malformed)
+}
+
+/// The place of the first value in a group of counters that is no count.
+fn no_count_in(group: &Value, path: String) -> Option<(String, String)> {
+    let Some(fields) = group.as_object() else { return Some((path, "is not a count".into())) };
+    let mut others = fields.iter().filter(|(_, it)| !it.is_u64());
+    others.find_map(|(name, it)| no_count_in(it, format!("{path}.{name}")))
 }
 
 #[cfg(test)]
@@ -269,14 +252,30 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_malformed_count_covers_nothing_and_hides_nothing() {
-        let invariants = json!({
-            "whole": {"tested": 1, "undecided_sequences": 0},
-            "partial": {"tested": 1},
-            "malformed": {"tested": "often", "undecided_sequences": 0},
+    fn malformed_coverage_is_refused_with_its_place() {
+        let whole = json!({
+            "operations": {"write": {"generated": 1, "applied": 1, "refused": 0}},
+            "invariants": {"safety": {"tested": 1, "violated_sequences": 0, "undecided_sequences": 0}},
         });
-        let json = json!({"operations": 3, "halted_sequences": "none", "invariants": invariants});
-        assert_eq!(not_covered(&json), ["partial", "malformed"]);
+        assert_eq!(coverage_nonsense(&whole), None);
+        for (field, value, named) in [
+            ("halted_sequences", json!("none"), "expected u64"),
+            ("branches", json!({"rare": -1}), "rare: "),
+            ("not_judged", json!({"load": "often"}), ".not_judged.load"),
+            ("claims", json!([]), ".claims"),
+            ("not_applicable", json!({"epochs": 1}), "epochs: "),
+            ("test_scope", json!({"gaps": 3}), "expected a sequence"),
+            (
+                "invariants",
+                json!({"safety": {"tested": 1}}),
+                ".invariants.safety.violated_sequences",
+            ),
+        ] {
+            let mut damaged = whole.clone();
+            damaged[field] = value;
+            let (path, reason) = coverage_nonsense(&damaged).expect(field);
+            assert!(format!("{path}: {reason}").contains(named), "{path}: {reason}");
+        }
     }
 
     #[test]

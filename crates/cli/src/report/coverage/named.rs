@@ -1,8 +1,8 @@
 //! A JSON object whose fields have one type.
 
-use serde::de::DeserializeOwned;
+use serde::de::{DeserializeOwned, Error};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
-use serde_json::Value;
+use serde_json::{Map, Value};
 
 /// Rows with their names, in order.
 #[derive(Default)]
@@ -35,11 +35,20 @@ impl<T> Named<T> {
     }
 }
 
-impl<T: DeserializeOwned + Default> Named<T> {
-    /// A malformed row gets its defaults, so that it cannot hide the others.
-    pub(crate) fn read(object: &Value) -> Self {
+impl<T: DeserializeOwned> Named<T> {
+    /// Those fields of an object that have this type.
+    pub(crate) fn among(object: &Value) -> Self {
         let fields = object.as_object().into_iter().flatten();
-        fields.map(|(name, row)| (name, T::deserialize(row).unwrap_or_default())).collect()
+        fields.filter_map(|(name, row)| Some((name, T::deserialize(row).ok()?))).collect()
+    }
+}
+
+impl<T> IntoIterator for Named<T> {
+    type Item = (String, T);
+    type IntoIter = std::vec::IntoIter<(String, T)>;
+
+    fn into_iter(self) -> Self::IntoIter {
+        self.0.into_iter()
     }
 }
 
@@ -55,8 +64,12 @@ impl<T: Serialize> Serialize for Named<T> {
     }
 }
 
-impl<'de, T: DeserializeOwned + Default> Deserialize<'de> for Named<T> {
+impl<'de, T: DeserializeOwned> Deserialize<'de> for Named<T> {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        Value::deserialize(deserializer).map(|object| Self::read(&object))
+        let row = |(name, row)| match serde_json::from_value(row) {
+            Ok(row) => Ok((name, row)),
+            Err(why) => Err(D::Error::custom(format!("{name}: {why}"))),
+        };
+        Map::deserialize(deserializer)?.into_iter().map(row).collect()
     }
 }

@@ -3,27 +3,18 @@
 use super::{
     CLAIMED_FAULTS, CLAIMS, Coverage, NOT_JUDGED, Named, OperationCounts, SITUATIONS, SYMPTOMS,
 };
-use highwater_base::account::UNCHECKED;
 use highwater_base::text::counted;
+use highwater_engine::result::Cause;
 use serde_json::Value;
 
 /// Coverage as text, including properties that were not tested; a missing count is 0.
 pub(crate) fn coverage_text(coverage: &Value) -> String {
     let coverage = Coverage::read(coverage);
-    let mut gaps = not_applicable_text(&coverage.not_applicable);
+    let mut gaps: String = coverage.scope().gaps.iter().map(|it| format!("{it}\n")).collect();
     if let Some(halted @ 1..) = coverage.halted_sequences {
         gaps += &format!("\n{} ended early by a limit of the model\n", counted(halted, "sequence"));
     }
     coverage.tables(&gaps)
-}
-
-/// A line for each invariant that cannot apply.
-fn not_applicable_text(reasons: &Named<String>) -> String {
-    let lines = reasons.iter().map(|(name, why)| match why.strip_prefix(UNCHECKED) {
-        Some(how) => format!("NOT CHECKED: {name} ({how})\n"),
-        None => format!("NOT APPLICABLE: {name} ({why})\n"),
-    });
-    lines.collect()
 }
 
 impl Coverage {
@@ -47,21 +38,10 @@ impl Coverage {
                 &format!(", {reached} of {} branches of the protocol reached", self.branches.len());
         }
         text.push('\n');
-        let open = self.untested_of(asked_for);
-        if !open.is_empty() {
-            text += &format!("NOT TESTED: {}\n", open.join(", "));
-        }
-        text + &self.undecided_text() + &not_applicable_text(&self.not_applicable)
-    }
-
-    /// A line for each invariant on which a checker gave up.
-    fn undecided_text(&self) -> String {
-        let mut text = String::new();
-        for (name, counts) in self.invariants.iter() {
-            if let Some(count @ 1..) = counts.undecided_sequences {
-                text += &format!("UNDECIDED in {}: {name}\n", counted(count, "sequence"));
-            }
-        }
+        let gaps = self.result(&self.untested_of(asked_for)).gaps;
+        let shown =
+            gaps.iter().filter(|it| it.cause.decides(true) || it.cause == Cause::NotApplicable);
+        text.extend(shown.map(|it| format!("{it}\n")));
         text
     }
 
@@ -135,7 +115,7 @@ impl Coverage {
     /// The counters that only the model knows; may be empty.
     fn observations_text(&self) -> String {
         let mut text = String::new();
-        for (group, rows) in Named::<Named<Named<u64>>>::read(&self.counters).iter() {
+        for (group, rows) in Named::<Named<Named<u64>>>::among(&self.counters).iter() {
             if [SITUATIONS, NOT_JUDGED, CLAIMED_FAULTS, CLAIMS, SYMPTOMS].contains(&group) {
                 continue;
             }

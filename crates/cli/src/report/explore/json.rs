@@ -2,9 +2,11 @@
 
 use super::{ExploreReport, configuration_of};
 use crate::report::Finding;
-use crate::report::coverage::{NOT_APPLICABLE, TEST_SCOPE, not_applicable_json};
-use crate::report::summary::scope_of;
+use crate::report::add_why_undecided;
+use crate::report::coverage::StoredScope;
 use highwater_engine::model::Checked;
+use highwater_engine::result::CheckResult;
+use highwater_engine::test_scope::TestScope;
 use serde_json::{Map, Value, json};
 
 impl<M: Checked> ExploreReport<'_, M> {
@@ -20,7 +22,7 @@ impl<M: Checked> ExploreReport<'_, M> {
             "verdict": self.verdict(),
             "model": self.exploration.model.name(),
             "rules": self.exploration.model.title(),
-            "configuration": configuration_of(self.exploration.model, &[]),
+            "configuration": configuration_of(self.exploration.model, &|_| false),
             "bounds": self.exploration.bounds.to_string(),
             "reduced": explored.is_reduced,
             "distinct": explored.distinct(),
@@ -51,12 +53,7 @@ impl<M: Checked> ExploreReport<'_, M> {
         if let skipped @ [_, ..] = &self.skipped()[..] {
             json["skipped"] = skipped.into();
         }
-        if let Some(reasons) = not_applicable_json(self.exploration.model, false) {
-            json[NOT_APPLICABLE] = reasons;
-        }
-        if let Some(scope) = scope_of(self.exploration.model, false) {
-            json[TEST_SCOPE] = json!(scope);
-        }
+        add_gaps(&mut json, &self.scope, &self.result());
         json
     }
 }
@@ -70,4 +67,13 @@ pub(in crate::report) fn counterexample_json<M: Checked>(finding: &Finding<M>) -
         "operations": words.collect::<Vec<_>>(),
         "scenario": finding.file.to_value(),
     })
+}
+
+/// Adds the fields of the scope, and the reason for an undecided result.
+pub(in crate::report) fn add_gaps(json: &mut Value, scope: &TestScope, result: &CheckResult) {
+    let stored = json!(StoredScope::of(scope.clone()));
+    for (name, value) in stored.as_object().into_iter().flatten() {
+        json[name] = value.clone();
+    }
+    add_why_undecided(json, result);
 }

@@ -1,15 +1,13 @@
 //! What a proof shows, and what it leaves open.
 
-use super::{ProofReport, bounds_of, never_succeeded, result_of};
-use crate::lab::Exit;
-use crate::report::Summary;
-use crate::report::coverage::Named;
+use super::{ProofReport, bounds_of, result_of};
+use crate::lab::typed::Typed;
 use crate::report::explore::configuration_of;
-use crate::report::summary::Label;
 use crate::report::survey::FindingPage;
-use highwater_engine::any_network::{End, Rung};
+use crate::report::{Summary, is_fault_parameter};
+use highwater_engine::any_network::{End, Resource, Rung};
 use highwater_engine::model::Checked;
-use highwater_engine::test_scope::Gap;
+use highwater_engine::result::Verdict;
 use highwater_render::{Cell, Survey};
 use std::cmp::Reverse;
 
@@ -19,15 +17,14 @@ const ENDLESS: &str = "If that has no end, cap it in the node, leave it out of t
 const IDLE: &str = "Nodes that do nothing violate no invariant. Raise the bounds with --operations, or run `search` to see \
     why the clients wait.";
 
-/// The most bounds that a screen lists of those that were cut short.
-const LISTED_MAX: usize = 3;
-
 impl<M: Checked> ProofReport<'_, M> {
     /// The result after this number of seconds.
-    pub(crate) fn summary(&self, seconds: f64) -> Summary {
-        let mut summary = Summary::new(self.conclusion());
+    pub(crate) fn summary(&self, seconds: f64, typed: &Typed) -> Summary {
+        let result = self.result();
+        let verdict = result.verdict();
+        let mut summary = Summary::new(result, self.conclusion());
         let effort = format!("in {seconds:.1} s: {}", self.effort());
-        if matches!(self.exit(), Exit::Violated | Exit::Nondeterministic) {
+        if matches!(verdict, Verdict::Violated | Verdict::Nondeterministic) {
             summary.fact("Tested", effort);
             return summary;
         }
@@ -40,42 +37,61 @@ impl<M: Checked> ProofReport<'_, M> {
             }
         }
         summary.fact("Tested", effort);
-        if largest.is_empty() {
-            self.add_cut_short(&mut summary);
-            self.add_unserved(&mut summary);
-        } else {
-            summary.fact("With", configuration_of(self.model, &["faults", "copies"]));
-            self.add_gaps(&mut summary);
-            self.ladder.terms.iter().for_each(|term| summary.note(term.clone()));
+        self.cut_short().skip(self.listed()).for_each(|it| summary.detail(it.to_string()));
+        if !largest.is_empty() {
+            summary.fact("With", configuration_of(self.model, &is_fault_parameter));
+            self.add_reached(&mut summary);
+            self.ladder.terms.iter().for_each(|term| summary.note("Note", term.clone()));
             summary.detail(format!("configuration: {}", self.configuration()));
         }
-        if let Some(growth) = self.growth() {
-            summary.then(&format!("{growth}. {ENDLESS}"));
-        } else if self.is_idle() {
-            summary.then(IDLE);
-        } else if self.has_own_bounds && self.exit() == Exit::Clean {
-            summary.then("Raise the bounds with --operations.");
-        } else {
-            summary.then("Give more time with --for, or your own bounds with --operations.");
-        }
+        self.add_next(&mut summary, verdict, typed, seconds);
         summary
     }
 
-    fn add_gaps(&self, summary: &mut Summary) {
-        summary.names(Label::NotTested, &self.untested(false), None);
-        self.add_unserved(summary);
-        summary.names(Label::NotChecked, &self.not_checked(), None);
-        let is_clean = self.exit() == Exit::Clean;
-        if !is_clean {
-            self.add_cut_short(summary);
-        }
-        summary.names(Label::LeftOut, &[self.left_out().join(", ")], Some("`search` tests these"));
-        summary.add_scope(self.scope().gaps, &Named::read(&self.not_applicable()));
-        if is_clean {
-            self.add_cut_short(summary);
-        }
-        let [given, others, never] = self.situations();
-        summary.unreached(&never);
+    fn add_next(&self, summary: &mut Summary, verdict: Verdict, typed: &Typed, seconds: f64) {
+        let cut_short = self.ended(End::CutShort).next();
+        let lower = "Lower the bounds with --operations, or";
+        let again = |omitted, further: &str| typed.again("explore", &[omitted], further);
+        let (step, command) = match cut_short.and_then(|it| it.lacks) {
+            _ if let Some(growth) = self.growth() => {
+                return summary.then(&format!("{growth}. {ENDLESS}"));
+            }
+            _ if self.is_idle() => return summary.then(IDLE),
+            _ if self.has_own_bounds && verdict == Verdict::Clean => (
+                "Raise the bounds with --operations, or try longer runs:".into(),
+                typed.instead("search", "--for 1m"),
+            ),
+            Some(Resource::Memory) if typed.has("max-memory") => {
+                (format!("{lower} allow all free memory:"), again("max-memory", ""))
+            }
+            Some(Resource::States) if typed.has("max-states") => {
+                (format!("{lower} allow more states:"), again("max-states", ""))
+            }
+            Some(Resource::Memory | Resource::States) => {
+                return summary.then(
+                    "Larger bounds do not fit this machine; choose your own with --operations.",
+                );
+            }
+            Some(Resource::Time) if self.has_own_bounds => {
+                (format!("{lower} let it run to its end:"), again("for", ""))
+            }
+            None if self.has_own_bounds || verdict == Verdict::Undecided && cut_short.is_none() => {
+                return summary.then("Close the first gap, and prove it again.");
+            }
+            Some(Resource::Time) | None => {
+                let minutes = (seconds * 10.0 / 60.0).round().max(10.0);
+                (
+                    "Give your own bounds with --operations, or more time:".into(),
+                    again("for", &format!("--for {minutes}m")),
+                )
+            }
+        };
+        summary.then(&step);
+        summary.command(command);
+    }
+
+    fn add_reached(&self, summary: &mut Summary) {
+        let [given, others, _] = self.situations();
         let cluster = format!("reached with {}", self.ladder.rungs[0].cluster);
         for (heading, names) in [(&*cluster, given), ("reached only in other clusters", others)] {
             if !names.is_empty() {
@@ -84,31 +100,7 @@ impl<M: Checked> ProofReport<'_, M> {
         }
     }
 
-    fn add_unserved(&self, summary: &mut Summary) {
-        let kinds = never_succeeded(self.given()).into_iter().map(|it| format!("any {it}"));
-        summary.names(Label::NeverSucceeded, &kinds.collect::<Vec<_>>(), None);
-    }
-
-    fn add_cut_short(&self, summary: &mut Summary) {
-        let rungs: Vec<_> = self.ended(End::CutShort).collect();
-        let gap =
-            |it: &Rung| Gap::new(bounds_of(it)).because(format!("cut short: {}", self.reason(it)));
-        // Beside a proof, the first one shows where it ends.
-        let listed = if self.exit() == Exit::Clean { 1 } else { LISTED_MAX };
-        for (index, rung) in rungs.iter().enumerate() {
-            if index < listed {
-                summary.gap(Label::NotProved, gap(rung));
-            } else {
-                summary.detail(format!(
-                    "NOT PROVED: {} (cut short: {})",
-                    bounds_of(rung),
-                    self.reason(rung)
-                ));
-            }
-        }
-    }
-
-    pub(crate) fn html(&self, pages: &[FindingPage], seconds: f64) -> String {
+    pub(crate) fn html(&self, pages: &[FindingPage], seconds: f64, typed: &Typed) -> String {
         let mut survey = Survey::new("Any network", "proof");
         survey.links("Found", pages.iter().map(|one| (&*one.name, &*one.page)));
         let rows = self.ladder.rungs.iter().map(|rung| {
@@ -120,7 +112,7 @@ impl<M: Checked> ProofReport<'_, M> {
         let head = ["bounds", "result", "boxes", "states", "options for these bounds alone"]
             .map(String::from);
         survey.table("Bounds", "The cheapest come first.", &head, &rows.collect::<Vec<_>>());
-        self.summary(seconds).page(survey)
+        self.summary(seconds, typed).page(survey)
     }
 }
 

@@ -1,8 +1,11 @@
 //! What a search has tested, and what it leaves open.
 
 use super::SearchResult;
-use crate::report::{SearchVerdict, Summary, fixed_in_words};
-use highwater_base::text::counted;
+use crate::lab::typed::Typed;
+use crate::report::summary::ROOM;
+use crate::report::{Summary, fixed_in_words, is_fault_parameter};
+use highwater_base::text::{counted, shell_quoted};
+use highwater_engine::result::{Cause, CheckResult, Verdict};
 
 /// A search of fewer sequences has missed known bugs of our own models.
 const FEW_SEQUENCES: u64 = 10_000;
@@ -10,14 +13,21 @@ const FEW_SEQUENCES: u64 = 10_000;
 impl SearchResult {
     /// What the search has tested, and what is left.
     pub(in crate::report) fn summary(&self) -> Summary {
-        let coverage = self.counts();
-        let scope = coverage.scope();
-        let mut summary = Summary::new(self.headline() + &fixed_in_words(&self.options["fixed"]));
+        let (coverage, result) = (self.counts(), self.check_result());
+        let headline = self.headline() + &fixed_in_words(&self.options["fixed"]);
+        let mut summary = Summary::new(result.clone(), headline);
         summary.add_tested(&coverage);
-        let lengths =
-            if coverage.has_situations() { String::new() } else { self.lengths_in_words() };
-        let parameters = self.parameters_in_words() + &lengths;
-        summary.add_parameters(parameters.trim_start_matches(", "), &coverage);
+        let has_nodes = coverage.has_situations();
+        let fits = |name: &str| {
+            self.options["configuration"][name].as_str().is_none_or(|it| it.len() < ROOM)
+        };
+        let parameters =
+            self.parameters_in_words(|it| fits(it) && !(has_nodes && is_fault_parameter(it)));
+        let lengths = self.lengths().filter(|_| !has_nodes);
+        let lengths = lengths.map(|(min, max)| format!("{min} to {max} operations in a sequence"));
+        let with: Vec<_> =
+            Some(parameters).into_iter().filter(|it| !it.is_empty()).chain(lengths).collect();
+        summary.fact("With", with.join(", "));
         summary.detail(format!(
             "{:.0} operations/s{}",
             self.timing_of("operations_per_second"),
@@ -25,35 +35,60 @@ impl SearchResult {
         ));
         let configuration = self.configuration_in_words();
         configuration.lines().for_each(|line| summary.detail(line.into()));
-        let mut untested = coverage.untested_of(&self.options["invariants"]);
-        untested.extend(coverage.unmet_claims(|_| true));
-        summary.add_open(&coverage, &untested);
+        summary.add_counts(&coverage);
         if let Some(confidence) = &self.confidence {
             summary.add_confidence(confidence, &coverage);
         }
-        if self.findings.is_empty() && self.verdict != SearchVerdict::Nondeterministic {
-            summary.then(&self.next_step(!untested.is_empty(), scope.can_be_proved));
+        if let Some(typed) = &self.typed {
+            self.add_next(&mut summary, &result, typed, coverage.scope().can_be_proved);
         }
         summary
     }
 
-    fn next_step(&self, has_untested: bool, can_be_proved: bool) -> String {
+    fn add_next(
+        &self,
+        summary: &mut Summary,
+        result: &CheckResult,
+        typed: &Typed,
+        can_be_proved: bool,
+    ) {
         let minutes = (self.timing_of("seconds") * 10.0 / 60.0).round().max(1.0);
-        let longer = format!("Search longer with `--for {minutes}m`");
-        let step = match self.verdict {
-            SearchVerdict::Undecided => {
-                return "Remove the cause that the first line names, and search again.".into();
+        let longer = typed.again("search", &["for", "sequences"], &format!("--for {minutes}m"));
+        let has = |cause| result.gaps.iter().any(|it| it.cause == cause);
+        let (step, command) = match result.verdict() {
+            Verdict::Violated | Verdict::Nondeterministic => return,
+            _ if let Some(file) = &self.undecided_run => {
+                let replay = format!("replay {}", shell_quoted(&file.to_string_lossy()));
+                ("See which limit the first such run has reached".into(), replay)
+            }
+            _ if has(Cause::Limit)
+                || has(Cause::NeverJudged)
+                || result.tested == 0 && !has(Cause::NotTested) =>
+            {
+                return summary.then("Close the first gap, and search again.");
             }
             _ if self.sequences < FEW_SEQUENCES => {
                 let verb = if self.sequences == 1 { "is" } else { "are" };
-                format!("{} {verb} few. {longer}", counted(self.sequences, "sequence"))
+                (
+                    format!("{} {verb} few. Search longer", counted(self.sequences, "sequence")),
+                    longer,
+                )
             }
-            _ if has_untested => {
-                return format!("{longer}, or find out why no run tests the first gap.");
+            _ if has(Cause::NotTested) => {
+                ("Find out why no run tests the first gap, or search longer".into(), longer)
             }
-            _ => "Search other sequences every night with `nightly`".into(),
+            Verdict::Undecided | Verdict::Interrupted => ("Search longer".into(), longer),
+            Verdict::Clean => (
+                "Search other sequences every night".into(),
+                typed.instead("nightly", "--for 30m --out night"),
+            ),
         };
-        let proof = if can_be_proved { ", or prove it with `explore --any-network`" } else { "" };
-        format!("{step}{proof}.")
+        summary.command(command);
+        if can_be_proved && result.verdict() == Verdict::Clean {
+            summary.then(&format!("{step}, or prove it:"));
+            summary.command(typed.instead("explore --any-network", ""));
+        } else {
+            summary.then(&format!("{step}:"));
+        }
     }
 }

@@ -10,14 +10,16 @@ impl Summary {
         for (label, words) in &self.facts {
             text += &format!("- **{label}** {}\n", escaped(words));
         }
-        for row in &self.gaps {
-            let remedy = match &row.gap.remedy {
+        for gap in &self.gaps {
+            let remedy = match &gap.remedy {
                 Some(remedy) => format!(": {}", remedy_as(remedy, code, escaped)),
                 None => String::new(),
             };
-            text += &format!("- **{}** {}{remedy}\n", row.heading(), escaped(&row.words()));
+            text += &format!("- **{}** {}{remedy}\n", gap.heading(), escaped(&gap.words()));
         }
-        text.extend(self.notes.iter().map(|it| format!("- {}\n", escaped(it))));
+        text.extend(
+            self.notes.iter().map(|(label, it)| format!("- **{label}** {}\n", escaped(it))),
+        );
         if !self.next.is_empty() {
             text += &format!("- **Next** {}\n", with_code(&self.next, code, escaped));
         }

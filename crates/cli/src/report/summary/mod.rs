@@ -4,88 +4,56 @@
 
 mod markdown;
 mod page;
-mod scope;
 mod searches;
 mod text;
 
-pub(super) use scope::{scope_from_reasons, scope_of};
+pub(crate) use searches::is_fault_parameter;
 pub(super) use text::ROOM;
 
-use highwater_engine::test_scope::Gap;
+use highwater_engine::result::{Cause, CheckResult, Gap, Verdict};
 
-#[derive(Default)]
 pub(crate) struct Summary {
-    /// The first line. It begins with the verdict.
-    verdict: String,
+    pub(super) verdict: Verdict,
+    /// The first line. It begins with a word for the verdict.
+    headline: String,
     /// What was proved, as a sentence.
     lead: Option<String>,
     /// What was tested, each after a word such as `Under`.
     facts: Vec<(&'static str, String)>,
     /// What is left open. The riskiest comes first.
-    gaps: Vec<Row>,
-    /// Explanations, which a screen shows if it has room.
-    notes: Vec<String>,
+    gaps: Vec<Gap>,
+    /// Explanations, each after a word. A screen shows them if it has room.
+    notes: Vec<(&'static str, String)>,
     /// Counts that call for no action.
     details: Vec<String>,
     /// The next step, as sentences.
     next: String,
-}
-
-/// A gap with its label.
-struct Row {
-    label: Label,
-    /// The words between the label and the colon, as in `in 3 sequences`.
-    extent: Option<String>,
-    gap: Gap,
-    /// Its name, for a screen that has no room for more.
-    brief: String,
-}
-
-/// Why something is open. Scripts look for these words.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Label {
-    NotTested,
-    NotChecked,
-    NotJudged,
-    NotProved,
-    NotApplicable,
-    Undecided,
-    LeftOut,
-    NeverApplied,
-    NeverReached,
-    NeverSatisfied,
-    NeverSucceeded,
-}
-
-impl Label {
-    const fn name(self) -> &'static str {
-        match self {
-            Self::NotTested => "NOT TESTED",
-            Self::NotChecked => "NOT CHECKED",
-            Self::NotJudged => "NOT JUDGED",
-            Self::NotProved => "NOT PROVED",
-            Self::NotApplicable => "NOT APPLICABLE",
-            Self::Undecided => "UNDECIDED",
-            Self::LeftOut => "LEFT OUT",
-            Self::NeverApplied => "NEVER APPLIED",
-            Self::NeverReached => "NEVER REACHED",
-            Self::NeverSatisfied => "NEVER SATISFIED",
-            Self::NeverSucceeded => "NEVER SUCCEEDED",
-        }
-    }
-
-    /// Whether something that the user has asked for is missing.
-    const fn is_grave(self) -> bool {
-        matches!(
-            self,
-            Self::NotTested | Self::Undecided | Self::NeverSatisfied | Self::NeverSucceeded
-        )
-    }
+    /// The arguments of the commands that take it. The program's name differs between terminal and pages.
+    commands: Vec<String>,
 }
 
 impl Summary {
-    pub(super) fn new(verdict: String) -> Self {
-        Self { verdict, ..Self::default() }
+    pub(super) fn new(result: CheckResult, headline: String) -> Self {
+        let verdict = result.verdict();
+        // The reason for the verdict comes first.
+        let (mut gaps, others): (Vec<_>, Vec<_>) =
+            result.gaps.into_iter().partition(|it| it.cause.decides(result.requires_coverage));
+        for gap in others {
+            // One row serves the gaps that have only their reason to tell.
+            let is_alike = |it: &&mut Gap| {
+                (it.cause, &it.reason, &it.remedy) == (gap.cause, &gap.reason, &None)
+            };
+            match gaps
+                .iter_mut()
+                .find(is_alike)
+                .filter(|_| gap.reason.is_some() && gap.remedy.is_none())
+            {
+                Some(first) => first.subject = format!("{}; {}", first.subject, gap.subject),
+                None => gaps.push(gap),
+            }
+        }
+        let (lead, facts, notes, details, next, commands) = Default::default();
+        Self { verdict, headline, lead, facts, gaps, notes, details, next, commands }
     }
 
     pub(super) fn lead(&mut self, sentence: String) {
@@ -99,46 +67,8 @@ impl Summary {
         }
     }
 
-    /// Adds a gap that is less risky than the earlier ones.
-    pub(super) fn gap(&mut self, label: Label, gap: Gap) {
-        let brief = gap.subject.clone();
-        self.row(label, None, gap, brief);
-    }
-
-    fn row(&mut self, label: Label, extent: Option<String>, gap: Gap, brief: String) {
-        self.gaps.push(Row { label, extent, gap, brief });
-    }
-
-    /// Adds one gap for these names, if there are any.
-    pub(super) fn names(&mut self, label: Label, names: &[impl AsRef<str>], remedy: Option<&str>) {
-        let names: Vec<_> = names.iter().map(AsRef::as_ref).collect();
-        if !names.is_empty() {
-            self.gap(label, Gap { remedy: remedy.map(Into::into), ..Gap::new(joined(&names)) });
-        }
-    }
-
-    /// The same for a list that may be long. If it is, a full screen has only its `count`, such as `7 operations`.
-    pub(super) fn many(&mut self, label: Label, names: &[&str], count: String) {
-        if !names.is_empty() {
-            let list = joined(names);
-            let brief = if list.len() + label.name().len() < ROOM { list.clone() } else { count };
-            self.row(label, None, Gap::new(list), brief);
-        }
-    }
-
-    /// Adds the coverage goals that no run has reached. The first matters most, so a full screen keeps it.
-    pub(super) fn unreached(&mut self, goals: &[&str]) {
-        if let Some((first, others)) = goals.split_first() {
-            let brief = match others.len() {
-                0 => (*first).to_owned(),
-                more => format!("{first}, and {more} more"),
-            };
-            self.many(Label::NeverReached, goals, brief);
-        }
-    }
-
-    pub(super) fn note(&mut self, sentence: String) {
-        self.notes.push(sentence);
+    pub(super) fn note(&mut self, label: &'static str, sentence: String) {
+        self.notes.push((label, sentence));
     }
 
     pub(super) fn detail(&mut self, words: String) {
@@ -152,19 +82,33 @@ impl Summary {
         }
         self.next.push_str(sentence);
     }
+
+    /// Adds a command to the next step.
+    pub(crate) fn command(&mut self, arguments: String) {
+        self.commands.push(arguments);
+    }
 }
 
-impl Row {
-    fn heading(&self) -> String {
-        let name = self.label.name();
-        self.extent.as_ref().map_or(name.into(), |extent| format!("{name} {extent}"))
-    }
+/// One gap for a list that may be long. If it is, a full screen has only its `count`, such as `7 operations`.
+pub(super) fn many(cause: Cause, names: &[&str], count: String) -> Option<Gap> {
+    let gap = cause.gap_of(names)?;
+    Some(if gap.subject.len() + cause.label().len() < ROOM { gap } else { gap.in_brief(count) })
+}
 
-    /// The subject and the reason.
-    fn words(&self) -> String {
-        let Gap { subject, reason, .. } = &self.gap;
-        reason.as_ref().map_or(subject.clone(), |reason| format!("{subject} ({reason})"))
-    }
+/// The gap of the coverage goals that no run has reached. The first matters most, so a full screen keeps it.
+pub(super) fn unreached(goals: &[&str]) -> Option<Gap> {
+    let brief = match goals.split_first()? {
+        (first, []) => (*first).to_owned(),
+        (first, others) => format!("{first}, and {} more", others.len()),
+    };
+    many(Cause::NeverReached, goals, brief)
+}
+
+/// The reason for an undecided result, for its headline.
+pub(super) fn reason_of(result: &CheckResult) -> Option<String> {
+    let gap = result.why_undecided().into_iter().next()?;
+    let label = if gap.cause == Cause::NotTested { "not tested: " } else { "" };
+    Some(format!("{label}{}", gap.briefly()))
 }
 
 /// Renders a sentence whose parts in backticks are code.
@@ -176,9 +120,4 @@ fn with_code(sentence: &str, code: fn(&str) -> String, text: fn(&str) -> String)
 /// Renders a remedy. One without backticks is all code.
 fn remedy_as(remedy: &str, code: fn(&str) -> String, text: fn(&str) -> String) -> String {
     if remedy.contains('`') { with_code(remedy, code, text) } else { code(remedy) }
-}
-
-/// A list in which each item can be told from the next.
-fn joined(items: &[&str]) -> String {
-    items.join(if items.iter().any(|it| it.contains(',')) { "; " } else { ", " })
 }

@@ -1,8 +1,8 @@
 //! A summary as the head of a page, in the design of a finding's.
 
-use super::{Row, Summary, remedy_as, with_code};
-use highwater_base::text::harmless;
-use highwater_base::verdict::{CLEAN, VIOLATED};
+use super::{Summary, remedy_as, with_code};
+use highwater_base::text::{harmless, published};
+use highwater_engine::result::{Cause, Gap, Verdict};
 use highwater_render::{Cell, Survey};
 
 impl Summary {
@@ -15,30 +15,31 @@ impl Summary {
 
     /// The verdict, the facts and the next step.
     fn tested(&self) -> String {
-        let line = self.verdict.strip_prefix("exhausted: ").unwrap_or(&self.verdict);
-        let word = line.split([':', ' ', ',']).next().unwrap_or_default();
-        let badge = match word {
-            CLEAN => "<span class=\"verdict clean\">✓ Clean</span>",
-            VIOLATED => "<span class=\"verdict violated\">✗ Violated</span>",
-            _ => "<span class=\"verdict\">? No verdict</span>",
+        let badge = match self.verdict {
+            Verdict::Clean => "<span class=\"verdict clean\">✓ Clean</span>",
+            Verdict::Violated => "<span class=\"verdict violated\">✗ Violated</span>",
+            Verdict::Undecided | Verdict::Interrupted | Verdict::Nondeterministic => {
+                "<span class=\"verdict\">? No verdict</span>"
+            }
         };
         let mut html = format!(
             "<div class=\"what\"><p class=\"eyebrow\">{badge}</p><h1>{}</h1>",
-            text(&self.verdict)
+            text(&self.headline)
         );
         html.extend(self.lead.iter().map(|it| format!("<p>{}</p>", text(it))));
         html += "<dl class=\"terms\">";
-        for (label, words) in &self.facts {
+        for (label, words) in self.facts.iter().chain(&self.notes) {
             html += &format!("<dt>{label}</dt><dd>{}</dd>", text(words));
         }
         html += "</dl>";
-        html.extend(self.notes.iter().map(|it| format!("<p class=\"statement\">{}</p>", text(it))));
         if !self.next.is_empty() {
             html += &format!(
                 "<p class=\"next-step\"><b>Next:</b> {}</p>",
                 with_code(&self.next, code, text)
             );
         }
+        let commands = self.commands.iter().map(|it| code(&format!("{} {it}", published())));
+        html.extend(commands.map(|it| format!("<p>{it}</p>")));
         html + "</div>"
     }
 
@@ -54,22 +55,24 @@ impl Summary {
     }
 }
 
-fn row(row: &Row) -> String {
-    let class = if row.label.is_grave() { " class=\"bad\"" } else { "" };
-    let reason = row
-        .gap
+fn row(gap: &Gap) -> String {
+    // Something that the user has asked for is missing.
+    let is_grave = gap.cause.decides(true)
+        || [Cause::NeverSatisfied, Cause::NeverSucceeded].contains(&gap.cause);
+    let class = if is_grave { " class=\"bad\"" } else { "" };
+    let reason = gap
         .reason
         .as_deref()
         .map(|it| format!(" <span class=\"reason\">({})</span>", with_code(it, code, text)));
     // Without a remedy, the subject has the whole row.
-    let (span, remedy) = match &row.gap.remedy {
+    let (span, remedy) = match &gap.remedy {
         Some(remedy) => ("", format!("<td>{}</td>", remedy_as(remedy, code, text))),
         None => (" colspan=\"2\"", String::new()),
     };
     format!(
         "<tr><th scope=\"row\"><span{class}>{}</span></th><td{span}>{}{}</td>{remedy}</tr>",
-        text(&row.heading()),
-        text(&row.gap.subject),
+        text(&gap.heading()),
+        text(&gap.subject),
         reason.unwrap_or_default()
     )
 }

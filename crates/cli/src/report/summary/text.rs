@@ -1,8 +1,10 @@
 //! A summary for the terminal. It fits a screen of 80 by 24.
 
-use super::{Row, Summary, joined};
+use super::Summary;
 use console::measure_text_width as columns;
-use highwater_base::text::{cut, harmless};
+use highwater_base::text::{cut, harmless, typed};
+use highwater_engine::result::{Gap, joined};
+use highwater_render::paragraph;
 
 const WIDTH: usize = 80;
 /// The rows of a screen, without those of the prompt and of a command's first message.
@@ -43,46 +45,47 @@ impl Summary {
 
     /// The text in which the first `whole` gaps have their own rows, with this number of notes.
     fn laid_out(&self, whole: usize, notes: usize, letters: usize) -> String {
-        let mut text = format!("{}\n\n", harmless(&self.verdict));
+        let mut text = format!("{}\n\n", harmless(&self.headline));
         text.extend(self.lead.iter().map(|it| wrapped("", it, 0)));
         for (label, words) in &self.facts {
             text += &labelled(label, &shortened(words, letters));
         }
         let (shown, folded) = self.gaps.split_at(whole);
-        text.extend(shown.iter().map(|row| in_full(row, letters)));
+        text.extend(shown.iter().map(|gap| in_full(gap, letters)));
         let mut labels = Vec::new();
-        for Row { label, .. } in folded {
-            if !labels.contains(label) {
-                labels.push(*label);
-                let rows = folded.iter().filter(|it| it.label == *label);
-                let names = joined(&rows.map(|it| it.brief.as_str()).collect::<Vec<_>>());
-                text +=
-                    &wrapped(&format!("{}: ", label.name()), &shortened(&names, letters), INDENT);
+        for label in folded.iter().map(|it| it.cause.label()) {
+            if !labels.contains(&label) {
+                labels.push(label);
+                let gaps = folded.iter().filter(|it| it.cause.label() == label);
+                let names = joined(&gaps.map(Gap::briefly).collect::<Vec<_>>());
+                text += &wrapped(&format!("{label}: "), &shortened(&names, letters), INDENT);
             }
         }
-        for (index, note) in self.notes.iter().take(notes).enumerate() {
-            text += &labelled(if index == 0 { "Note" } else { "" }, note);
+        text.extend(self.notes.iter().take(notes).map(|(label, note)| labelled(label, note)));
+        let hint = if folded.is_empty() { "" } else { "--show-coverage has all remedies." };
+        // A command directly follows the sentence that introduces it.
+        let [beside, after] = if self.commands.is_empty() { [hint, ""] } else { ["", hint] };
+        let next = format!("{} {beside}", self.next);
+        if next != " " {
+            text += &labelled("Next", next.trim());
         }
-        let mut next = self.next.clone();
-        if !folded.is_empty() {
-            next.push_str(" --show-coverage has all remedies.");
-        }
-        if !next.is_empty() {
-            text += &labelled("Next", next.trim_start());
-        }
+        text.extend(
+            self.commands.iter().map(|it| format!("{BELOW}{} {}\n", typed(), harmless(it))),
+        );
+        text.extend((!after.is_empty()).then(|| labelled("", after)));
         text
     }
 }
 
 /// A gap with its remedy, and then its reason.
-fn in_full(row: &Row, letters: usize) -> String {
-    let start = format!("{}: ", row.heading());
-    let Some(remedy) = &row.gap.remedy else {
-        return wrapped(&start, &shortened(&row.words(), letters), INDENT);
+fn in_full(gap: &Gap, letters: usize) -> String {
+    let start = format!("{}: ", gap.heading());
+    let Some(remedy) = &gap.remedy else {
+        return wrapped(&start, &shortened(&gap.words(), letters), INDENT);
     };
-    let text = wrapped(&start, &shortened(&row.gap.subject, letters), INDENT);
+    let text = wrapped(&start, &shortened(&gap.subject, letters), INDENT);
     let mut text = with_remedy(text, &harmless(remedy));
-    text.extend(row.gap.reason.iter().map(|it| below(&shortened(it, letters))));
+    text.extend(gap.reason.iter().map(|it| below(&shortened(it, letters))));
     text
 }
 
@@ -123,23 +126,7 @@ fn labelled(label: &str, words: &str) -> String {
 
 /// `words` after `start`, with further rows at `indent`. A short clause is not split.
 fn wrapped(start: &str, words: &str, indent: usize) -> String {
-    let words = harmless(words);
-    let mut text = start.to_owned();
-    let mut used = columns(start);
-    let mut is_first = true;
-    for part in unbroken_parts(&words) {
-        if !is_first && used + 1 + columns(part) > WIDTH {
-            text += &format!("\n{}", " ".repeat(indent));
-            used = indent;
-        } else if !is_first {
-            text.push(' ');
-            used += 1;
-        }
-        text += part;
-        used += columns(part);
-        is_first = false;
-    }
-    text + "\n"
+    paragraph(start, unbroken_parts(&harmless(words)), indent, WIDTH)
 }
 
 /// The short clauses and parentheses of a text, and the words of the rest.
@@ -181,17 +168,20 @@ fn rows_of(text: &str) -> usize {
 
 #[cfg(test)]
 mod tests {
-    use super::super::Label;
     use super::*;
-    use highwater_engine::test_scope::Gap;
+    use highwater_engine::result::{Cause, CheckResult};
+
+    fn summary_of(gaps: Vec<Gap>) -> Summary {
+        Summary::new(
+            CheckResult { tested: 1, gaps, ..CheckResult::default() },
+            "clean: model".into(),
+        )
+    }
 
     fn with_gaps(count: usize) -> Summary {
-        let mut summary = Summary::new("clean: model".into());
-        for number in 0..count {
-            let gap = Gap::new(format!("gap-{number}.")).closed_by(format!("--close {number}."));
-            summary.gap(Label::NotChecked, gap);
-        }
-        summary
+        let gap =
+            |it| Cause::NotChecked.gap(format!("gap-{it}.")).closed_by(format!("--close {it}."));
+        summary_of((0..count).map(gap).collect())
     }
 
     #[test]
@@ -211,8 +201,7 @@ mod tests {
     #[test]
     fn a_long_option_stays_in_one_piece() {
         let option = format!("--faults {}", "drop,".repeat(20));
-        let mut summary = with_gaps(0);
-        summary.gap(Label::NotChecked, Gap::new("a\u{1b}[2Jb").closed_by(&*option));
+        let summary = summary_of(vec![Cause::NotChecked.gap("a\u{1b}[2Jb").closed_by(&*option)]);
         assert!(summary.text().ends_with(&format!("NOT CHECKED: a\\u{{1b}}[2Jb\n  {option}\n")));
     }
 }

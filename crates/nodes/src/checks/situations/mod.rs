@@ -1,13 +1,13 @@
 //! Coverage of a run: its abstract states, and the situations in which replicated logs usually fail.
 
+mod commands;
 mod table;
 
 pub(crate) use table::{
-    OPEN_CHANGE, SITUATIONS, counter_of, routinely_skipped, situation_bits, situations,
-    situations_of_proofs,
+    OPEN_CHANGE, SITUATIONS, counter_of, is_limit, kinds_of_tests, name_of, routinely_skipped,
+    situation_bits, situations, situations_of_proofs,
 };
 
-use crate::api::faults::Attribute;
 use crate::checks::logs::Logs;
 use crate::generate::summary::{NodeSummary, Summaries};
 use crate::progress::plan::{NodeFault, Stress, Workload};
@@ -15,6 +15,7 @@ use crate::progress::{Recovered, Verdict};
 use crate::world::setup::Setup;
 use crate::world::{Effects, Simulator, World};
 use crate::{Fault, Id, Step, step};
+use commands::Commands;
 use highwater_engine::collections::Set;
 use highwater_engine::model::Operation;
 use highwater_engine::sim::MessageId;
@@ -33,6 +34,7 @@ pub(crate) struct Situations {
     own: u64,
     /// A bit for each fault that has happened.
     faults: u32,
+    pub commands: Commands,
     /// The current abstract state.
     pub state: u64,
     /// Whether recovery has begun, which is not counted.
@@ -73,7 +75,9 @@ impl Situations {
         }
         let counted =
             (0..SITUATIONS.len()).filter(|bit| simulator.counted_situations >> bit & 1 == 1);
-        for (bits, count) in counted.map(|bit| reached >> bit).chain(own).zip(counts) {
+        let faults = Fault::all().map(|it| u64::from(self.faults) >> it as u32);
+        let all = counted.map(|bit| reached >> bit).chain(own).chain(faults);
+        for (bits, count) in all.chain(self.commands.bits(&simulator)).zip(counts) {
             *count += bits & 1;
         }
     }
@@ -108,6 +112,8 @@ impl Situations {
                 self.reach(Situation::Responsive, stress.tests(Claim::Responsive));
                 self.reach(Situation::EarlierRequests, stress.tests(Claim::EarlierRequests));
                 if let Some(case) = stress.case().filter(|it| it.workload > Workload::Idle) {
+                    let writes = !case.workload.only_reads();
+                    self.reach(Situation::JudgedLoad, case.workload.is_load() && writes);
                     let has_slow_node = recovered.outage.has_slow_node();
                     self.reach(Situation::NotDelayed, has_slow_node && case.workload.is_load());
                     self.reach(Situation::ServedWithLatency, case.latency().ticks > 1);
@@ -133,24 +139,26 @@ impl Situations {
     }
 
     #[inline]
+    fn happen(&mut self, fault: Fault, has_happened: bool) {
+        self.faults |= u32::from(has_happened) << fault as u32;
+    }
+
+    #[inline]
     fn note_faults(&mut self, step: &Step, effects: &Effects) {
         // The step of an I/O error only arms it.
-        self.faults |= u32::from(effects.has_io_error) << Fault::IoError as u32;
+        self.happen(Fault::IoError, effects.has_io_error);
         if let Some(fault) = step::fault_of(step.kind()).filter(|&it| it != Fault::IoError) {
-            let hits_controller =
-                fault.is(Attribute::HitsController) && step.node() == Some(Id::CONTROLLER);
-            self.faults |=
-                1 << fault as u32 | u32::from(hits_controller) << Fault::Controller as u32;
+            self.happen(fault, true);
+            self.happen(Fault::Controller, step.hits_controller());
         }
     }
 
     fn note_loss(&mut self, world: &World) {
         let lossy =
             (world.shared.without_power | world.shared.without_disk) - [Id::CONTROLLER].into();
-        self.reach(
-            Situation::LossAfterRepair,
-            !lossy.is_subset(&self.lossy) && !self.lossy.is_subset(&lossy),
-        );
+        let is_in_turn = !lossy.is_subset(&self.lossy) && !self.lossy.is_subset(&lossy);
+        self.reach(Situation::LossAfterRepair, is_in_turn);
+        self.happen(Fault::LossesInTurn, is_in_turn);
         self.lossy.extend(lossy);
     }
 
@@ -179,6 +187,10 @@ impl Situations {
         match *step {
             Step::Deliver { from, to, .. } => {
                 let MessageId(number) = effects.delivered;
+                if self.faults >> Fault::Reorder as u32 & 1 == 0 && !setup.is_fifo() {
+                    let oldest = world.shared.wire.between(from, to).next();
+                    self.happen(Fault::Reorder, oldest.is_some_and(|it| it.id.0 < number));
+                }
                 let from = setup.host_index(from);
                 let to = setup.host_index(to);
                 self.reach(
@@ -213,6 +225,7 @@ impl Situations {
             }
             Step::Restart { node, .. } => {
                 self.reach(Situation::ClockReset, world.shared.clocks.is_some());
+                self.happen(Fault::ClockReset, setup.faults.has(Fault::ClockReset));
                 self.restarted[setup.host_index(node)] = self.sent;
                 self.has_restarted.insert(node);
                 self.reach(Situation::RestartFromSnapshot, before.compacted > 0);

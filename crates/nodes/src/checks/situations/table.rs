@@ -1,5 +1,6 @@
 //! The built-in counters of a search of nodes, and the models that have each.
 
+use super::commands;
 use crate::Fault;
 use crate::api::faults::Attribute;
 use crate::progress::Reason;
@@ -7,6 +8,9 @@ use crate::progress::effort::Effort;
 use crate::world::Simulator;
 use crate::world::setup::Part;
 use highwater_base::text::lasting;
+use highwater_engine::test_scope::{
+    COMMANDS_GIVEN, COMMANDS_WITH_EFFECT, FAULTS_HAPPENED, KindOfTests,
+};
 use highwater_engine::vocabulary::Claim;
 use highwater_invariants::PropertyId;
 use std::collections::BTreeMap;
@@ -91,9 +95,9 @@ situations! {
     ClockReset: "situations.a clock begins anew",
         |model| model.faults.has(Fault::ClockReset) && model.drift().is_some();
     Load: Claim::Load.counter(),
-        |model| model.serves_under_load;
+        |model| model.tests_load();
     LongLoad: "not_judged.load for longer than 1,024 ticks, although a timer needs that",
-        |model| model.serves_under_load;
+        |model| model.tests_load();
     Failover: Claim::Failover.counter(),
         |model| model.fails_over;
     TooFewLeft: Claim::NO_FAILOVER,
@@ -150,6 +154,42 @@ situations! {
         |model| model.is_responsive;
     OpenChange: OPEN_CHANGE,
         |model| model.log.is_some();
+    JudgedLoad: "judged.loads with writes",
+        |model| model.is_responsive;
+}
+
+/// Tests of a claim that no others can stand in for: a name, the counter of those that were judged, and their limits.
+const KINDS_OF_TESTS: [(&str, Situation, &[Reason]); 4] = [
+    // A load of reads alone may never set the timer that is too long.
+    (
+        "load with writes",
+        Situation::JudgedLoad,
+        &[Reason::LongWindow, Reason::Saturated, Reason::SuspectedStall],
+    ),
+    ("load of a whole cluster", Situation::Load, &[Reason::LongLoad, Reason::IdleTimer]),
+    ("load beside a slow follower", Situation::NotDelayed, &[Reason::NotCompared]),
+    ("liveness test", Situation::Responsive, &[Reason::NotRecovered, Reason::Backlog]),
+];
+
+/// Whether a limit of a test is the reason, and not a fault that the model does not claim to survive.
+pub(crate) fn is_limit(reason: Reason) -> bool {
+    KINDS_OF_TESTS.iter().any(|(.., limits)| limits.contains(&reason))
+}
+
+/// The kinds of tests that a model's claims get.
+pub(crate) fn kinds_of_tests(simulator: Simulator<'_>) -> Vec<KindOfTests> {
+    let kinds = KINDS_OF_TESTS.iter().filter(|(_, judged, _)| APPLIES[*judged as usize](simulator));
+    let kinds = kinds.map(|&(name, judged, limits)| KindOfTests {
+        name: name.into(),
+        judged: SITUATIONS[judged as usize].into(),
+        limits: limits.iter().map(|&it| name_of(counter_of(it)).into()).collect(),
+    });
+    kinds.collect()
+}
+
+/// The name of a counter of skipped checks, within its group.
+pub(crate) fn name_of(counter: &'static str) -> &'static str {
+    counter.trim_start_matches("not_judged.")
 }
 
 /// The checks that a search skips by its own choice, or where no protocol could pass them. Each has the invariant or
@@ -164,8 +204,10 @@ pub(crate) fn routinely_skipped() -> BTreeMap<String, String> {
         (Situation::Damaged, Claim::Responsive.name()),
         (Situation::NoVictim, Claim::Responsive.name()),
     ];
-    let name_of = |it: Situation| SITUATIONS[it as usize].trim_start_matches("not_judged.");
-    all.into_iter().map(|(skipped, tested)| (name_of(skipped).into(), tested.into())).collect()
+    let named = |(skipped, tested): (Situation, &str)| {
+        (name_of(SITUATIONS[skipped as usize]).into(), tested.into())
+    };
+    all.into_iter().map(named).collect()
 }
 
 /// The bit of a situation that shows how far a proof reaches. Searches do not count it.
@@ -241,12 +283,23 @@ pub(crate) fn situations_of_proofs(simulator: Simulator<'_>) -> Vec<(usize, &'st
 /// The counters of a model.
 pub(crate) fn situations(simulator: Simulator<'_>) -> &'static [&'static str] {
     // The engines need static lists. A process has only a few different ones.
-    static LISTS: Mutex<BTreeMap<(u64, usize), &[&str]>> = Mutex::new(BTreeMap::new());
+    type Key = (u64, usize, Vec<&'static str>);
+    static LISTS: Mutex<BTreeMap<Key, &[&str]>> = Mutex::new(BTreeMap::new());
     let own = simulator.declared.situations.iter();
-    let key = (situation_bits(simulator), own.len());
-    let own = own.map(|(_, name)| lasting(format!("situations.{name}")));
+    let key = (situation_bits(simulator), own.len(), commands::counted(&simulator).collect());
     let list = || {
-        &*numbers(simulator).map(|number| SITUATIONS[number]).chain(own).collect::<Vec<_>>().leak()
+        let own = own.map(|(_, name)| format!("situations.{name}"));
+        let faults = Fault::all().map(|it| format!("{FAULTS_HAPPENED}.{}", it.in_words()));
+        let commands = [COMMANDS_GIVEN, COMMANDS_WITH_EFFECT].into_iter().flat_map(|group| {
+            // A dot would begin a further group.
+            commands::counted(&simulator).map(move |it| format!("{group}.{}", it.replace('.', "_")))
+        });
+        let further = own.chain(faults).chain(commands).map(lasting);
+        &*numbers(simulator)
+            .map(|number| SITUATIONS[number])
+            .chain(further)
+            .collect::<Vec<_>>()
+            .leak()
     };
     LISTS.lock().unwrap_or_else(PoisonError::into_inner).entry(key).or_insert_with(list)
 }

@@ -5,7 +5,7 @@
 use crate::progress::plan::Stress;
 use crate::{Node, Nodes};
 use highwater_base::text::expected;
-use highwater_engine::model::{Model, Parameter, Scope};
+use highwater_engine::model::{Fixed, Model, Parameter, Scope};
 use serde_json::{Map, Value};
 use std::borrow::Cow;
 
@@ -20,9 +20,24 @@ pub(super) fn split(input: &[u8]) -> (&[u8], &[u8]) {
     input.split_at(line_end.map_or(input.len(), |end| end + 1))
 }
 
+/// Whether the inputs of a model have a header.
+pub(super) fn is_used<N: Node>(model: &Nodes<N>) -> bool {
+    model.setup.fuzzes_parameters || model.setup.fails_controller_by_default()
+}
+
+/// The model of an input that names no parameter. A failure of the controller would shift the meaning of its bytes, so
+/// it has that only if the model or an option asks for it.
+fn plain<N: Node>(model: &Nodes<N>) -> Cow<'_, Nodes<N>> {
+    let mut plain = Cow::Borrowed(model);
+    if model.setup.fails_controller_by_default() && !model.fixed.contains("faults") {
+        plain.to_mut().setup.faults.extend_to_controller(false);
+    }
+    plain
+}
+
 /// The header with the number of nodes, and with each parameter that is not at its default.
 pub(super) fn of<N: Node>(model: &Nodes<N>) -> Vec<u8> {
-    let mut usual = model.at_defaults();
+    let mut usual = plain(&Nodes { fixed: Fixed::NONE, ..model.at_defaults() }).into_owned();
     usual.setup.stress = Stress::None;
     let mut values = Map::new();
     for parameter in parameters(model) {
@@ -40,10 +55,10 @@ pub(super) fn read<'m, 'i, N: Node>(
     input: &'i [u8],
 ) -> Result<(Cow<'m, Nodes<N>>, &'i [u8]), String> {
     let (header, run) = split(input);
-    if header.is_empty() || !model.setup.fuzzes_parameters {
-        return Ok((Cow::Borrowed(model), input));
+    if header.is_empty() || !is_used(model) {
+        return Ok((plain(model), input));
     }
-    match configured(model, &header[MARK.len()..]) {
+    match configured(&plain(model), &header[MARK.len()..]) {
         Ok(model) => Ok((Cow::Owned(model), run)),
         Err(why) => Err(format!("the parameters in its first line: {why}")),
     }

@@ -79,7 +79,6 @@ impl<N: Node> Nodes<N> {
         let target = variant(self);
         let (mut model, mut run) =
             header::read(&target, &data[..size]).unwrap_or((Cow::Borrowed(&target), &[]));
-        let mut header = Vec::new();
         if self.setup.fuzzes_parameters {
             // The target reports a node that panics at its start.
             let draw = |dice: &mut Dice| caught(|| generate::configuration(&target, dice));
@@ -92,8 +91,12 @@ impl<N: Node> Nodes<N> {
             let sequence = dice.below(STRESS_SEQUENCES).into();
             let setup = &mut model.to_mut().setup;
             setup.stress = self.setup.stress.of_sequence(setup, &dice, sequence);
-            header = header::of(&model);
+        } else if header::is_used(self) && dice.chance(1, RECONFIGURED_ONE_IN) {
+            // The input may be one whose controller never fails.
+            model = Cow::Borrowed(&target);
+            run = &[];
         }
+        let header = if header::is_used(self) { header::of(&model) } else { Vec::new() };
         let mut input = split(run);
         let longest = (*self.setup.lengths.end()).min(STEPS_MAX as u32);
         // Half of the longest run of a search is kept at most, and half is new.
@@ -224,7 +227,7 @@ impl<N: Node> Codec<Nodes<N>> for StepBytes {
     fn encode(&self, scenario: &Scenario<Nodes<N>>) -> Result<Vec<u8>, String> {
         let Scenario { model, start, operations } = scenario;
         let mut world = model.start(*start).ok_or("it has no such initial state")?.world;
-        let mut bytes = if model.setup.fuzzes_parameters { header::of(model) } else { Vec::new() };
+        let mut bytes = if header::is_used(model) { header::of(model) } else { Vec::new() };
         bytes.push(u8::try_from(*start).map_err(|_| "its initial state does not fit into a byte")?);
         if operations.len() > STEPS_MAX {
             return Err(format!("it has more than {STEPS_MAX} operations"));

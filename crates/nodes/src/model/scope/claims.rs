@@ -1,11 +1,11 @@
 //! The guarantees that a model could claim, and does not.
 
-use super::{Risk, Topic, limits};
+use super::{Risk, Topic, limits, undeclared};
 use crate::Fault;
 use crate::api::call::Call;
 use crate::world::Simulator;
 use crate::world::setup::Part;
-use highwater_engine::test_scope::Gap;
+use highwater_engine::result::Gap;
 use highwater_invariants::PropertyId;
 
 struct Claim {
@@ -172,10 +172,18 @@ pub(super) fn gaps(simulator: Simulator<'_>, is_search: bool) -> Vec<(Risk, Gap)
     let is_shared = |it: &&Claim| it.listing == Listing::Joined && it.risk == Risk::Medium;
     let open = open(simulator).filter(|it| is_search || it.is_of_safety);
     let (shared, alone): (Vec<_>, Vec<_>) = open.partition(is_shared);
+    let gap = |risk, listing: &Listing, (subject, remedy): Topic| {
+        let topic = match listing {
+            Listing::Alone if is_search => Some((subject.clone(), remedy.clone())),
+            Listing::Joined => joined_topic(simulator),
+            Listing::Alone | Listing::Never => None,
+        };
+        (risk, Gap { topic, ..undeclared(&simulator, &subject, remedy) })
+    };
     let shared = together(simulator, shared.iter().map(|it| (it.subject, it.call.0)).collect());
-    let alone = alone.iter().map(|it| (it.risk, (it.subject.into(), it.remedy(simulator))));
-    let all = alone.chain(shared.map(|it| (Risk::Medium, it)));
-    all.map(|(risk, (subject, remedy))| (risk, Gap::new(subject).closed_by(remedy))).collect()
+    let alone =
+        alone.iter().map(|it| gap(it.risk, &it.listing, (it.subject.into(), it.remedy(simulator))));
+    alone.chain(shared.map(|it| gap(Risk::Medium, &Listing::Joined, it))).collect()
 }
 
 /// One topic for these subjects and their calls, if there are any.
@@ -185,9 +193,8 @@ fn together(simulator: Simulator<'_>, claims: Vec<(&str, &str)>) -> Option<Topic
     (!subjects.is_empty()).then(|| (subjects.join(", "), remedy))
 }
 
-pub(super) fn topics(simulator: Simulator<'_>) -> Vec<Topic> {
-    let alone = open(simulator).filter(|it| it.listing == Listing::Alone);
-    let mut topics: Vec<_> = alone.map(|it| (it.subject.into(), it.remedy(simulator))).collect();
+/// The one topic of all [joined](Listing::Joined) claims.
+pub(super) fn joined_topic(simulator: Simulator<'_>) -> Option<Topic> {
     let joined = open(simulator).filter(|it| it.listing == Listing::Joined);
     let mut joined: Vec<_> = joined.map(|it| (it.subject, it.call.0)).collect();
     // Models declare these two faults as claims.
@@ -199,6 +206,5 @@ pub(super) fn topics(simulator: Simulator<'_>) -> Vec<Topic> {
     if simulator.drift().is_some() && !faults.has(Fault::ClockReset) {
         joined.push(("clock resets", Call::CLOCK_RESET.0));
     }
-    topics.extend(together(simulator, joined));
-    topics
+    together(simulator, joined)
 }

@@ -1,29 +1,19 @@
 //! The faults that runs have, and those that they could have.
 
-use super::{Risk, Topic, limits};
+use super::{Risk, Topic, claims, limits, undeclared};
 use crate::api::call::Call;
 use crate::api::faults::{Attribute, Faults};
 use crate::world::setup::Setup;
 use crate::{Fault, Limit, Node, Nodes};
-use highwater_engine::test_scope::Gap;
+use highwater_engine::result::{Cause, Gap};
 
-/// A fault in words, and the risk of leaving it out.
-const fn described(fault: Fault) -> (&'static str, Risk) {
+/// The risk of leaving a fault out.
+const fn risk_of(fault: Fault) -> Risk {
     match fault {
-        Fault::Drop => ("lost messages", Risk::High),
-        Fault::Duplicate => ("duplicated messages", Risk::High),
-        Fault::Reorder => ("reordered messages", Risk::High),
-        Fault::Cut => ("partitions", Risk::High),
-        Fault::Pause => ("pauses", Risk::High),
-        Fault::Crash => ("crashes", Risk::High),
-        Fault::PowerLoss => ("power losses", Risk::High),
-        Fault::Controller => ("failures of the controller", Risk::High),
-        Fault::LoseDisk => ("lost disks", Risk::Medium),
-        Fault::IoError => ("I/O errors", Risk::Low),
-        Fault::TornWrite => ("torn writes", Risk::Low),
-        Fault::Corruption => ("corrupted disks", Risk::Low),
-        Fault::LossesInTurn => ("losses in turn", Risk::Low),
-        Fault::ClockReset => ("clock resets", Risk::Low),
+        _ if fault.is(Attribute::Usual) => Risk::High,
+        Fault::Controller => Risk::High,
+        Fault::LoseDisk => Risk::Medium,
+        _ => Risk::Low,
     }
 }
 
@@ -64,36 +54,44 @@ fn obstacle<N: Node>(model: &Nodes<N>, fault: Fault) -> Option<&'static str> {
 }
 
 /// The faults that can happen, in words.
-pub(super) fn tried<N: Node>(model: &Nodes<N>) -> Vec<String> {
+pub(super) fn possible<N: Node>(model: &Nodes<N>) -> Vec<String> {
     let can_happen = |&fault: &Fault| {
         model.setup.faults.has(fault)
             && has_target(model, fault)
             && obstacle(model, fault).is_none()
     };
-    Fault::all().filter(can_happen).map(|it| described(it).0.into()).collect()
+    Fault::all().filter(can_happen).map(|it| it.in_words().into()).collect()
 }
 
 /// The faults that could hit the model, but cannot happen. The usual ones share a gap.
-pub(super) fn gaps<N: Node>(model: &Nodes<N>) -> Vec<(Risk, Gap)> {
+pub(super) fn gaps<N: Node>(model: &Nodes<N>, is_search: bool) -> Vec<(Risk, Gap)> {
     let setup = &model.setup;
+    let topic_of = |fault: &Fault| match fault {
+        _ if !is_search => None,
+        Fault::LossesInTurn | Fault::ClockReset => claims::joined_topic(model.simulator()),
+        _ => disk_topic(model).filter(|_| fault.loses_data()),
+    };
     let mut gaps = Vec::new();
     let mut usual = Vec::new();
     for fault in Fault::all().filter(|&it| !setup.faults.has(it) && has_target(model, it)) {
-        let (words, risk) = described(fault);
+        let (words, risk) = (fault.in_words(), risk_of(fault));
         let undescribed = damage_of(fault).filter(|_| !setup.declared_faults.has(fault));
-        if let Some(why) = obstacle(model, fault) {
-            gaps.push((Risk::Low, Gap::new(words).because(why)));
+        let (risk, gap) = if let Some(why) = obstacle(model, fault) {
+            (Risk::Low, Cause::NotChecked.gap(words).because(why))
         } else if let Some(call) = undescribed {
-            gaps.push((risk, Gap::new(words).closed_by(setup.translated(call.to_string()))));
+            (risk, undeclared(setup, words, setup.translated(call.to_string())))
         } else if fault.is(Attribute::Usual) {
             usual.push(fault);
+            continue;
         } else {
-            gaps.push((risk, Gap::new(words).closed_by(option_adding(setup, &[fault]))));
-        }
+            (risk, Cause::NotChecked.gap(words).closed_by(option_adding(setup, &[fault])))
+        };
+        gaps.push((risk, Gap { topic: topic_of(&fault), ..gap }));
     }
-    if !usual.is_empty() {
-        let words: Vec<_> = usual.iter().map(|&it| described(it).0).collect();
-        gaps.push((Risk::High, Gap::new(words.join(", ")).closed_by(option_adding(setup, &usual))));
+    let words: Vec<_> = usual.iter().map(|it| it.in_words()).collect();
+    if let Some(gap) = Cause::NotChecked.gap_of(&words) {
+        let topic = usual.iter().find_map(topic_of);
+        gaps.push((Risk::High, Gap { topic, ..gap.closed_by(option_adding(setup, &usual)) }));
     }
     gaps
 }
@@ -114,17 +112,11 @@ fn option_adding(setup: &Setup, faults: &[Fault]) -> String {
     if faults == [Fault::Controller] && !setup.faults.any(Attribute::HitsController) {
         add(Fault::Crash);
     }
-    if setup.faults == setup.declared_faults {
-        format!("--faults +{added}")
-    } else if setup.faults == Faults::NONE {
-        format!("--faults {added}")
-    } else {
-        format!("--faults {},{added}", setup.faults)
-    }
+    format!("--faults +{added}")
 }
 
 /// The faults that could hit the model's disks, but that it does not claim to survive.
-pub(super) fn topic<N: Node>(model: &Nodes<N>) -> Option<Topic> {
+fn disk_topic<N: Node>(model: &Nodes<N>) -> Option<Topic> {
     let setup = &model.setup;
     let is_possible = |fault| has_target(model, fault) && obstacle(model, fault).is_none();
     let is_claimed = |fault| setup.faults.has(fault) || setup.declared_faults.has(fault);

@@ -9,10 +9,17 @@ use crate::world::setup::Part;
 use crate::world::{Simulator, World};
 use crate::{Fault, Node, Nodes};
 use highwater_engine::model::Model;
+use highwater_engine::result::{Cause, Gap};
 use highwater_engine::run::caught;
+use highwater_engine::test_scope::Method;
 use highwater_engine::vocabulary::Claim;
 
-pub(super) fn of<N: Node>(model: &Nodes<N>, is_search: bool) -> Vec<(Risk, Topic)> {
+pub(super) fn of<N: Node>(model: &Nodes<N>, method: Method) -> impl Iterator<Item = (Risk, Gap)> {
+    let gap = |(subject, reason): Topic| Cause::NotChecked.gap(subject).because(reason).listed();
+    topics(model, method).into_iter().map(move |(risk, topic)| (risk, gap(topic)))
+}
+
+fn topics<N: Node>(model: &Nodes<N>, method: Method) -> Vec<(Risk, Topic)> {
     let simulator = model.simulator();
     let faults = simulator.faults;
     let mut all = Vec::new();
@@ -27,8 +34,10 @@ pub(super) fn of<N: Node>(model: &Nodes<N>, is_search: bool) -> Vec<(Risk, Topic
         let limits = format!("the limits are {}", others.join(", "));
         all.push((Risk::Medium, ("more faulty nodes".into(), limits)));
     }
-    if !is_search {
+    if method == Method::Exploration {
         all.extend(of_exploration(simulator).into_iter().map(|it| (Risk::Medium, it)));
+    }
+    if method != Method::Search {
         return all;
     }
     if (simulator.is_responsive || simulator.serves_under_load)
@@ -95,7 +104,7 @@ fn of_time(simulator: Simulator<'_>, world: &World) -> Vec<(Risk, Topic)> {
         };
         open.push((Risk::Low, ("tighter bounds".into(), format!("{bounds}{source}"))));
     }
-    if simulator.serves_under_load
+    if simulator.tests_load()
         && let Some(remedy) = remedy::of_long_timeout(&simulator, timeout_with(1))
     {
         open.push((Risk::High, ("a whole load".into(), remedy)));
@@ -107,7 +116,7 @@ fn of_time(simulator: Simulator<'_>, world: &World) -> Vec<(Risk, Topic)> {
 fn of_exploration(simulator: Simulator<'_>) -> Vec<Topic> {
     let mut open = Vec::new();
     let remedy = "`search` tests it; here, give --stress";
-    if simulator.serves_under_load && simulator.stress != Stress::Load {
+    if simulator.tests_load() && simulator.stress != Stress::Load {
         open.push((Claim::Load.name().into(), remedy.into()));
     }
     let of_failover = match simulator.stress {

@@ -5,10 +5,14 @@ mod faults;
 mod limits;
 mod options;
 
-use crate::checks::routinely_skipped;
+use crate::checks::{kinds_of_tests, left_out, routinely_skipped};
+use crate::progress::plan::STRESS;
+use crate::world::setup::{Part, Setup};
 use crate::{Node, Nodes, any_network};
 use highwater_base::sort;
-use highwater_engine::test_scope::{Gap, TestScope};
+use highwater_engine::result::{Cause, Gap};
+use highwater_engine::test_scope::{Method, TestScope};
+use highwater_engine::vocabulary::Claim;
 
 /// How likely a gap is to hide a grave bug.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -21,30 +25,63 @@ enum Risk {
 /// A topic in the JSON field `not_applicable`, with its reason or its remedy. Programs depend on these topics.
 type Topic = (String, String);
 
-/// The scope of a search, or else of an exploration.
-pub(super) fn of<N: Node>(model: &Nodes<N>, is_search: bool) -> TestScope {
-    let simulator = model.simulator();
-    let mut gaps = faults::gaps(model);
-    gaps.extend(options::gap(model, is_search).map(|it| (Risk::Medium, it)));
-    gaps.extend(claims::gaps(simulator, is_search));
-    let limits = limits::of(model, is_search).into_iter();
-    gaps.extend(limits.map(|(risk, (topic, reason))| (risk, Gap::new(topic).because(reason))));
-    sort::by_key(&mut gaps, |&(risk, _)| risk);
+pub(super) fn of<N: Node>(model: &Nodes<N>, method: Method) -> TestScope {
+    let (simulator, is_search) = (model.simulator(), method == Method::Search);
+    let invariants = left_out(&simulator);
+    if method == Method::Replay {
+        return TestScope { gaps: invariants, ..TestScope::default() };
+    }
+    let mut ranked = faults::gaps(model, is_search);
+    ranked.extend(options::gaps(model, is_search).map(|it| (Risk::Medium, it)));
+    ranked.extend(claims::gaps(simulator, is_search));
+    ranked.extend(limits::of(model, method));
+    sort::by_key(&mut ranked, |&(risk, _)| risk);
+    // A part of an invariant is graver than any fault.
+    let (excepted, parts): (Vec<_>, Vec<_>) =
+        invariants.into_iter().partition(|it| it.cause == Cause::NotApplicable);
+    let gaps = exceeded_limit(&simulator).into_iter().chain(parts);
+    let gaps = gaps.chain(ranked.into_iter().map(|(_, gap)| gap)).chain(excepted);
+    let is_excluded = |claim: &Claim| {
+        is_search && model.fixed.contains(STRESS) && !simulator.stress.tests(*claim)
+    };
     TestScope {
-        faults: faults::tried(model),
-        gaps: gaps.into_iter().map(|(_, gap)| gap).collect(),
+        faults: faults::possible(model),
+        gaps: gaps.collect(),
         routinely_skipped: routinely_skipped(),
         can_be_proved: any_network::accepts(model),
+        kinds_of_tests: if is_search { kinds_of_tests(simulator) } else { Vec::new() },
+        excluded_claims: Claim::ALL
+            .into_iter()
+            .filter(is_excluded)
+            .map(|it| it.name().into())
+            .collect(),
+        unreachable: Vec::new(),
+        left_to_search: left_to_search(model),
     }
 }
 
-/// The gaps that the field `not_applicable` has.
-pub(super) fn by_topic<N: Node>(model: &Nodes<N>, is_search: bool) -> Vec<Topic> {
-    let mut topics: Vec<_> = limits::of(model, is_search).into_iter().map(|it| it.1).collect();
-    if is_search {
-        topics.extend(claims::topics(model.simulator()));
-    }
-    topics.extend(options::topic(model, is_search));
-    topics.extend(faults::topic(model).filter(|_| is_search));
-    topics
+/// A step of a program may exceed a limit outside of any counted run.
+fn exceeded_limit(setup: &Setup) -> Option<Gap> {
+    let why = setup.declared.exceeded_limit?()?;
+    Some(Cause::Limit.gap(format!("a step that was only tried out {why}")))
+}
+
+fn left_to_search<N: Node>(model: &Nodes<N>) -> Vec<String> {
+    let setup = &model.setup;
+    let tests = [
+        ("recovery", setup.has_writes),
+        ("load", setup.tests_load() || setup.is_responsive && setup.checks(Part::Loads)),
+        ("failover", setup.fails_over || setup.is_responsive),
+    ];
+    let tests: Vec<_> = tests.into_iter().filter_map(|(name, has)| has.then_some(name)).collect();
+    let progress = (!tests.is_empty()).then(|| format!("progress ({})", tests.join(", ")));
+    // An exploration has turned the clocks off.
+    let clocks = model.at_defaults().simulator().drift().map(|_| "clocks".into());
+    progress.into_iter().chain(clocks).collect()
+}
+
+/// A gap that a declaration in the model closes. Nobody can add one to a built-in model.
+fn undeclared(setup: &Setup, subject: &str, remedy: String) -> Gap {
+    let gap = Cause::NotChecked.gap(subject);
+    if setup.is_built_in { gap.because("not claimed by this model") } else { gap.closed_by(remedy) }
 }

@@ -5,7 +5,7 @@ use crate::progress::effort::Effort;
 use crate::progress::plan::{
     Case, Event, Latency, NodeFault, Spread, Stress, Target, Workload, gray,
 };
-use crate::world::setup::Setup;
+use crate::world::setup::{Part, Setup};
 use highwater_base::dice::Dice;
 
 /// The first run of each period that may have a script.
@@ -165,7 +165,9 @@ fn workload(setup: &Setup, turn: u64) -> Workload {
     use Workload::{
         Busy, SequentialReads, SequentialWrites, Sustained, SustainedReads, SustainedWrites,
     };
-    let all: &[_] = if setup.has_reads {
+    let all: &[_] = if !setup.checks(Part::Loads) {
+        &[SequentialWrites, SequentialReads][..=usize::from(setup.has_reads)]
+    } else if setup.has_reads {
         &[
             SequentialWrites,
             Sustained,

@@ -12,7 +12,7 @@ pub(crate) enum Need {
     Latency(u16),
     Claim(Call),
     ControllerAnd(Call),
-    /// A part of the claim of gray failures, which the model excepts.
+    /// A part of a claim, which the model excepts.
     Part(Part),
     Controller,
 }
@@ -38,6 +38,7 @@ impl Stress {
     pub(crate) fn lacks(self, setup: &Setup) -> Option<Need> {
         let case = match self {
             Self::None => return None,
+            Self::Load if !setup.checks(Part::Loads) => return Some(Need::Part(Part::Loads)),
             Self::Load => {
                 return (!setup.serves_under_load).then_some(Need::Claim(Call::SERVING_UNDER_LOAD));
             }
@@ -54,6 +55,9 @@ impl Stress {
                 Some(Need::Claim(Call::ANSWERING_EVERY_REQUEST))
             }
             Workload::Idle if !setup.must_catch_up() => Some(Need::CatchUp),
+            workload if workload.is_load() && !setup.checks(Part::Loads) => {
+                Some(Need::Part(Part::Loads))
+            }
             workload if workload.only_reads() && !setup.has_reads => Some(Need::Reads),
             _ => case.events().find_map(|it| it.lacks_claim(setup)),
         }

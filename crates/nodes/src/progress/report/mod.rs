@@ -70,6 +70,10 @@ pub(crate) fn tell(simulator: Simulator<'_>, world: &World, story: &mut Story) {
 
 /// Says that a wait is only too long, and how to allow it.
 fn late_end(setup: &Setup, tick: u64) -> String {
+    let fact = format!("The wait ends by itself in tick {tick}.");
+    if setup.is_built_in {
+        return fact;
+    }
     let remedy = if setup.response_bounds.is_some() {
         format!("raise `{}`", Call::RESPONSIVE_WITHIN)
     } else {
@@ -79,9 +83,7 @@ fn late_end(setup: &Setup, tick: u64) -> String {
             Call::RESPONSIVE_WITHIN
         )
     };
-    setup.translated(format!(
-        "The wait ends by itself in tick {tick}. If that is intended, {remedy}."
-    ))
+    setup.translated(format!("{fact} If that is intended, {remedy}."))
 }
 
 /// Only a step that is told makes a program report its fields.

@@ -12,7 +12,7 @@ pub(crate) fn of_long_timeout(setup: &Setup, Timeout { ticks, timer }: Timeout) 
         _ if ticks <= most => return None,
         Some(name) => (
             format!("the timer {name:?} has {ticks} ticks"),
-            format!("shorten the timers, or if this one is idle, state {}", Call::LONGEST_TIMEOUT),
+            format!("shorten it, or if it is idle, state `{}`", Call::LONGEST_TIMEOUT),
         ),
         None if setup.longest_timeout.is_some_and(|it| u64::from(it) == ticks) => (
             format!("the stated longest timeout has {ticks} ticks"),
@@ -27,7 +27,22 @@ pub(crate) fn of_long_timeout(setup: &Setup, Timeout { ticks, timer }: Timeout) 
             "shorten it together with the timers".into(),
         ),
     };
-    Some(format!("{cause}, but a load allows at most {most}; {}", setup.translated(remedy)))
+    let problem = format!("{cause}, but a load allows at most {most}");
+    Some(if setup.is_built_in {
+        problem
+    } else {
+        format!("{problem}; {}", or_except_loads(setup, &remedy))
+    })
+}
+
+/// What to do about loads whose clients have kept pausing.
+pub(crate) fn of_saturation(setup: &Setup) -> Option<String> {
+    (!setup.is_built_in)
+        .then(|| or_except_loads(setup, "let a replica that trails catch up faster"))
+}
+
+fn or_except_loads(setup: &Setup, remedy: &str) -> String {
+    setup.translated(format!("{remedy}, or give up loads by `{}`", Call::EXCEPT_LOADS))
 }
 
 /// How to demand that a change of the voters ends.

@@ -6,6 +6,7 @@ use highwater_base::account::Evidence;
 use highwater_base::text::counted;
 use highwater_engine::model::{Checked, Outcome};
 use highwater_engine::run::{Run, Scenario};
+use highwater_engine::test_scope::Method;
 use highwater_trace::{
     Across, Contradiction, FileLine, Gaps, Line, Trace, TraceError, TraceFile, TraceModel,
 };
@@ -244,8 +245,14 @@ impl TraceReport {
         self.tested.iter().any(|&(name, times)| times > 0 && (are_left_out || is_main(name)))
     }
 
-    fn waivers(&self) -> Vec<&'static str> {
-        self.scenario.model.not_applicable().into_iter().map(|(name, _)| name).collect()
+    fn waivers(&self) -> Vec<String> {
+        self.scenario
+            .model
+            .test_scope(Method::Replay)
+            .gaps
+            .into_iter()
+            .map(|it| it.subject)
+            .collect()
     }
 
     /// As text.
