@@ -98,13 +98,22 @@ fn the_json_of_a_search_does_not_depend_on_threads_or_time() {
 
 #[test]
 fn a_clean_search_exits_with_0() {
-    run("search --sequences 2000 --invariant stale-epoch-rejection", 0)
-        .stdout(contains("clean: published, seed 0, 2000 sequences"));
+    run("search --variant hardened --sequences 2000 --invariant stale-epoch-rejection", 0)
+        .stdout(contains("clean: hardened, seed 0, 2000 sequences"));
+}
+
+/// `published` never becomes idle in some runs, which hides their further steps from the other invariants.
+#[test]
+fn a_run_that_an_unchecked_bug_ends_is_undecided() {
+    let (folder, search) =
+        (Folder::new(), "search --sequences 2000 --invariant stale-epoch-rejection");
+    folder.run(search, 3).stdout(contains("undecided (a limit of the model ended 7 sequences)"));
+    folder.run("replay findings --invariant quiescence", 1);
 }
 
 #[test]
 fn an_invariant_without_its_premise_is_not_tested() {
-    run("search --sequences 1 --ops 1..1 --invariant stale-epoch-rejection --show-coverage", 0)
+    run("search --sequences 1 --ops 1..1 --invariant stale-epoch-rejection --show-coverage", 3)
         .stdout(contains("stale-epoch-rejection        NOT TESTED"));
 }
 
@@ -201,10 +210,11 @@ fn shrink_makes_a_long_scenario_short_and_keeps_its_names() {
 
 #[test]
 fn unreached_coverage_exits_with_3() {
-    let search = "search --invariant stale-epoch-rejection --require-coverage";
+    let search = "search --variant hardened --invariant stale-epoch-rejection,hw-monotonicity --require-coverage";
     run(&format!("{search} --sequences 5000"), 0);
     let calm = run(&format!("{search} --sequences 200 --profile calm"), 3);
-    calm.stderr(contains("not tested: stale-epoch-rejection")).stdout(contains("NOT TESTED"));
+    calm.stdout(contains("undecided (not tested: stale-epoch-rejection)"))
+        .stdout(contains("NOT TESTED"));
 }
 
 #[test]
@@ -226,7 +236,7 @@ fn weights_replace_those_of_the_profile() {
 
 #[test]
 fn checking_determinism_finds_none_in_the_model() {
-    run("search --invariant stale-epoch-rejection --sequences 2000 --check-determinism", 0);
+    run("search --variant hardened --sequences 2000 --check-determinism", 0);
 }
 
 #[test]

@@ -79,8 +79,8 @@ fn the_worst_verdict_sets_the_exit_code() {
 #[test]
 fn a_search_without_checks_is_undecided() {
     let folder = Folder::new();
-    let search = "search --invariant none --keep-going --sequences 400";
-    let undecided = || predicates::str::starts_with("undecided (nothing was checked): published");
+    let search = "search --variant hardened --invariant none --keep-going --sequences 400";
+    let undecided = || predicates::str::starts_with("undecided (nothing was checked): hardened");
     folder.run(search, 3).stdout(undecided());
     for number in [1, 2] {
         let shard = folder.run(&format!("{search} --json --shard {number}/2"), 3);

@@ -32,7 +32,7 @@ fn short_fingerprints_are_undecided() {
     );
     let arguments: Vec<_> = model.split(' ').chain(["--fingerprint-bits", "48"]).collect();
     let undecided =
-        "undecided: a fingerprint collision may have hidden a state, kip:320; use longer";
+        "UNDECIDED: a fingerprint collision may have hidden a state\n  --fingerprint-bits 80\n";
     let warning = "warning: beyond about 1 million states, collisions of 48-bit fingerprints make a clean \
         result undecided; if you expect so many, start again with --fingerprint-bits 64\n";
     highwater(folder.path(), &arguments).assert().code(3).stdout(contains(undecided));
@@ -101,7 +101,7 @@ fn an_exhausted_budget_exits_with_3() {
         let arguments = ["explore", "--variant", "hardened", "--no-second-phase"];
         highwater(folder.path(), &arguments).args(more).assert().code(3)
     };
-    let left = || contains("visited states were not expanded");
+    let left = || contains("UNDECIDED: the steps from ");
     explore(&["--max-states", "100"])
         .stdout(contains("budget reached (number of states)").and(left()));
     explore(&["--max-depth", "2"])

@@ -59,7 +59,7 @@ fn ends_every_command(signal: &str) {
     let ablate = interrupted(&["ablate", "--sequences", "1000000000000"]);
     assert_eq!(ablate["interrupted"], true);
     let live = interrupted(&["live", "--variant", "hardened", "--max-states", "999999999"]);
-    assert_eq!(live["verdict"], "undecided");
+    assert_eq!(live["verdict"], "interrupted");
     interrupted(&["live", "--variant", "hardened", "--sequences", "1000000000000"]);
 }
 

@@ -77,7 +77,7 @@ fn a_search_obeys_with() {
     let (folder, search) =
         (Folder::new(), "search --sequences 2000 --invariant committed-on-min-insync --nodes 3");
     folder.run(search, 1);
-    let result = folder.run(&format!("{search} --with commit-on-min-insync,match-before-append,match-before-join,count-matching --json"), 0).json();
+    let result = folder.run(&format!("{search} --with commit-on-min-insync,match-before-append,match-before-join,count-matching,one-catch-up --json"), 0).json();
     assert!(result["options"]["fixed"].get("nodes").is_some(), "{}", result["options"]);
     folder.run("search --with no-such-rule", 2);
     folder.run("explore --with epoch-check --without epoch-check", 2);

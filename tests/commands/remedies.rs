@@ -158,5 +158,5 @@ fn a_trace_shows_a_clean_recovery() {
     let hint = "--trace shows all events";
     assert!(folder.run("replay run.json", 0).words().contains(hint));
     let text = folder.run("replay run.json --trace", 0).words();
-    assert!(!text.contains(hint) && text.contains("write v1"), "{text}");
+    assert!(!text.contains(hint) && text.contains("step_of_recovery"), "{text}");
 }

@@ -175,7 +175,8 @@ fn explorations_name_the_undeclared_epochs() {
 fn a_gray_failure_without_a_victim_is_no_test() {
     let search = "search --model isr:distributed --without hand-over --nodes 3 --min-insync 3 --sequences 10 \
         --ops 1..1 --stress recover,leader-reaches-only-controller,lone-write";
-    let text = run(search, 0).words();
+    assert!(run(search, 0).words().contains("NOT JUDGED: a gray failure"));
+    let text = run(&format!("{search} --show-coverage"), 0).words();
     assert!(text.contains("NOT JUDGED in 10 sequences: a gray failure"), "{text}");
     assert!(!text.contains("responsive in"), "{text}");
 }

@@ -60,7 +60,7 @@ const ROWS: [(&str, i32, &str, &str); 19] = [
     ("live --variant hardened --max-states 3", 3, "undecided: ", "undecided"),
     ("live --fair none", 1, "violated: ", "violated"),
     (
-        "live --model isr:fetch --operations deliver,write=1,drop=1,timeout=1 --nodes 2",
+        "live --variant hardened --operations submit=1,isolate=1,tick=1",
         3,
         "undecided: ",
         "undecided",

@@ -23,8 +23,8 @@ fn search(folder: &Path, arguments: &[&str]) -> Value {
 fn a_clean_search_reports_its_confidence() {
     let clean = highwater(&CLEAN, 0).words();
     for part in [
-        " fewer than 0.10 % of such sequences violate an invariant (95 % confidence) unseen behaviour: expected in ",
-        " % of further sequences; ",
+        " fewer than 0.10 % of such sequences violate an invariant (95 % confidence) Coverage ",
+        " % of further sequences would do something that none has done; ",
     ] {
         assert!(clean.contains(part), "{clean}");
     }
@@ -95,7 +95,7 @@ fn a_search_runs_until_the_requested_coverage() {
     assert!(most.0 < more.0 && most.1 <= Some(0.1) && more.1 <= Some(0.03), "{most:?} {more:?}");
     until("97%", &["--sequences", "600"])
         .code(3)
-        .stderr(contains("--until-covered 97%: the search"));
+        .stdout(contains("the search ended before it reached --until-covered 97%"));
     until("97", &[]).code(2).stderr(contains("as in 99%"));
     until("97%", &["--shard", "1/2"]).code(2).stderr(contains("cannot be used with"));
 }

@@ -15,7 +15,7 @@ fn the_first_rung_is_proved() {
         "reached with 3 brokers: a message with a stale controller epoch arrives; a message from an earlier epoch \
          arrives; two nodes lead at once",
         "a restarted node leads; a restarted node joins the ISR; a node truncates its log after two elections Note A decision",
-        "LEFT OUT: progress (recovery, load, failover), clocks, any read, any process crash,",
+        "LEFT OUT: progress (recovery, load, failover); clocks; any read; any process crash;",
         "NOT TESTED: linearizable-read-below-hw",
     ];
     assert!(
@@ -150,7 +150,7 @@ fn a_write_that_all_brokers_lose_is_found_or_named() {
     folder.run(&plain, 1);
     let text = folder.run(&format!("{plain} --no-second-phase"), 0).words();
     let gap = text.split("LEFT OUT: ").find(|it| it.starts_with("recovery")).expect(&text);
-    assert!(gap.contains("acked-on-no-node") && gap.contains("omit --no-second-phase"), "{text}");
+    assert!(gap.contains("acked-on-no-node") && gap.contains("omit `--no-second-phase`"), "{text}");
 }
 
 #[test]

@@ -62,7 +62,7 @@ fn a_clean_search_says_what_service_it_has_tested() {
     assert!(once.contains("too few nodes"), "{once}");
     require_in_order(
         &search("--stress none --without keep-busy-followers", 0),
-        &["NOT TESTED: load, failover"],
+        &["LEFT OUT: load, failover"],
     );
     // Drawn cases show this bug too, and only `--keep-going` reports each kind.
     let kinds = search("--without keep-busy-followers --keep-going --json", 1);
@@ -137,15 +137,17 @@ fn an_exploration_names_the_service_that_it_leaves_open() {
         ("isr:distributed --stress leader-dies --nodes 2", [true, true]),
         ("isr:fetch", [false, true]),
     ] {
-        let text = run(&format!("explore --model {options} --operations deliver=2"), 0).text();
-        assert_eq!([" load (", " failover ("].map(|it| text.contains(it)), expected, "{text}");
+        let text = run(&format!("explore --model {options} --operations deliver=2"), 0).words();
+        let gap = text.split("NOT CHECKED: ").find_map(|it| it.split_once("(`search` tests it"));
+        let (names, _) = gap.expect(&text);
+        assert_eq!(["load", "failover"].map(|it| names.contains(it)), expected, "{text}");
     }
 }
 
 #[test]
 fn coverage_is_required_only_of_the_given_stress() {
     let search = "search --model isr:fetch --invariant recovery --require-coverage --sequences 2";
-    assert!(run(search, 3).errors().contains("failover"));
+    assert!(run(search, 3).text().starts_with("undecided (not tested: failover)"));
     run("search --model isr:fetch --require-coverage --sequences 100 --stress none", 0);
 }
 

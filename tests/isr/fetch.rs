@@ -71,7 +71,7 @@ fn the_default_exploration_needs_the_rules() {
 fn a_proof_names_what_its_bounds_leave_out() {
     let printed = run("explore --model isr:fetch --operations deliver=2,crash=1", 0).words();
     let (_, line) = printed.split_once("LEFT OUT: ").unwrap();
-    let (line, _) = line.split_once("add them to --operations").unwrap();
+    let (line, _) = line.split_once("add them to `--operations`").unwrap();
     for (name, is_named) in
         [("timeout", true), ("power_loss", true), ("crash", false), ("lose_disk", false)]
     {

@@ -223,7 +223,7 @@ fn invariants_that_cannot_apply_are_named_and_not_checked() {
 }
 
 #[test]
-#[should_panic(expected = "NOT TESTED in 100 sequences, lengths 20 to 200: stale-epoch-rejection")]
+#[should_panic(expected = "100 sequences, lengths 20 to 200:\nNOT TESTED: stale-epoch-rejection")]
 fn an_invariant_without_a_premise_does_not_pass() {
     Lab::new().model(plain().with_log_invariants()).check_search(100, tempfile::tempdir().unwrap());
 }

@@ -15,6 +15,7 @@ use highwater_base::test_size::sized;
 use highwater_engine::explore::{Bounds, Explored, Extent};
 use highwater_engine::live;
 use highwater_engine::live::LiveReport;
+use highwater_engine::run::NO_PANIC;
 use highwater_engine::search::{Campaign, Dice, Stop, Walk};
 use highwater_engine::team::{Workers, run_on};
 use highwater_engine::watch::Sightings;
@@ -114,7 +115,9 @@ fn compare(
         return vec!["violated"];
     }
     assert_eq!(explored.extent, Extent::Exhausted, "{case}");
-    assert!(explored.is_clean() || !explored.collisions.are_improbable(), "{case}");
+    let has_tested = numbers(options.selection).any(|it| explored.counts.tested.get(it) > Some(&0));
+    let has_evidence = has_tested || options.selection.contains(NO_PANIC);
+    assert_eq!(explored.is_clean(), has_evidence && explored.collisions.are_improbable(), "{case}");
     // A reduction preserves reachability, but may leave out the states in which a premise holds.
     let is_exact = !explored.is_reduced && table.flaw == Flaw::None;
     let compared =

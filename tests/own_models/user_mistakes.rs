@@ -127,9 +127,9 @@ fn an_unbounded_model_gets_a_hint() {
     expect(
         "explore --mistake unbounded --max-depth 4000 --show-coverage",
         3,
-        &["StateMachine::in_bounds", " 1 … 1 "],
+        &["if the states never end", " 1 … 1 "],
     );
-    expect("live --mistake unbounded --max-states 4000", 3, &["StateMachine::in_bounds"]);
+    expect("live --mistake unbounded --max-states 4000", 3, &["if the states never end"]);
 }
 
 #[test]
@@ -193,7 +193,11 @@ fn a_rule_that_only_delays_a_violation_is_too_late() {
 fn searches_try_runs_as_long_as_the_model_needs() {
     let search = "search --model register --without sync-before-ack";
     expect(search, 1, &["PREVENTED BY sync-before-ack"]);
-    expect(&format!("{search} --ops 5..15 --sequences 9999"), 0, &["lengths 5 to 15\n"]);
+    expect(
+        &format!("{search} --ops 5..15 --sequences 9999"),
+        0,
+        &[" 5 to 15 operations in a sequence\n"],
+    );
     expect(
         "search --at 1100 --mistake hash-omits --sequences 9999",
         1,
@@ -278,7 +282,7 @@ fn tests_of_broken_models_fail() {
     let search = |lab: Lab| lab.check_search(1000, &folder);
     fails(
         &|| search(Lab::from(counter("none"))),
-        "NOT TESTED in 1000 sequences, lengths 5 to 40: never-due",
+        "1000 sequences, lengths 5 to 40:\nNOT TESTED: never-due",
     );
     fails(&|| search(Lab::from(Tasks { tasks: 3 })), "no property to check");
     fails(&|| search(Lab::from(Token)), "VIOLATED");

@@ -8,6 +8,7 @@ import sys
 from typing import Any
 
 CODE = "cadbbdac"
+WORKAROUND = {"off": True, "workaround": True}
 HELLO = {
     "protocol": "highwater-node/1",
     "name": "lock",
@@ -21,8 +22,8 @@ HELLO = {
     "refused_faults": {"io_error": "a lock has no disk"},
     "untested_faults": ["lose_disk"] if "untested" in sys.argv else [],
     "rules": [
-        {"name": "jam", "help": "The third pin sticks", "off": True, "was_on": True},
-        {"name": "oil", "help": "Does nothing", "off": True},
+        {"name": "jam", "help": "The third pin sticks", "was_on": True} | WORKAROUND,
+        {"name": "oil", "help": "Does nothing"} | WORKAROUND,
     ],
 }
 if {"forgetful", "asserting"} & {*sys.argv}:

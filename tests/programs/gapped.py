@@ -32,14 +32,14 @@ class Front(Node):
         if "idle-timer" in GIVEN:
             self.set_timer("tidy", 5000)
         if "flood" in GIVEN and disk:
-            for _ in range(5000):
-                self.send(self.id, "noise")
+            for number in range(5000):
+                self.send(self.id, "noise", number=number)
         self.save(1)
 
     def tidy(self) -> None:
         self.set_timer("tidy", 5000)
 
-    def on_noise(self, sender: int) -> None:
+    def on_noise(self, sender: int, number: int) -> None:
         pass
 
     def rest(self) -> None:

@@ -69,7 +69,7 @@ fn a_regression_test_whose_check_is_not_judged_is_undecided() {
 
 #[test]
 fn the_controller_fails_unless_the_model_declares_it_reliable() {
-    let proof = "explore --any-network --operations write=1,read=1,crash=1";
+    let proof = "explore --any-network --operations write=1,read=1,crash=1,decision=1";
     for line in [SEARCH, NIGHT, proof] {
         let folder = Folder::new();
         let text = run(&folder, line, "forgetful", 1).words();

@@ -26,7 +26,14 @@ HELLO = {
     "steps": [10, 20],
     "claims": [] if FLAW == "no-claims" else ["log", "applied-values"],
     "except": {"stale-epoch-rejection": "there is only one epoch"},
-    "rules": [{"name": "leader_reads", "help": "Only the leader reads", "off": FLAW == "rule-off"}],
+    "rules": [
+        {
+            "name": "leader_reads",
+            "help": "Only the leader reads",
+            "off": FLAW == "rule-off",
+            "workaround": FLAW == "rule-off",
+        }
+    ],
 }
 
 

@@ -3,7 +3,7 @@
 /// Implements `Clone` with a `clone_from` that overwrites each field in place.
 ///
 /// An engine that copies a million states a second must not allocate memory for them. Fields in `copied` are lists of
-/// `Copy` values, copied as a block; fields in `plain` are arrays of such values; fields in `each` are other lists,
+/// `Copy` values; fields in `plain` are arrays of such values; fields in `each` are other lists,
 /// whose length rarely changes; all others are `cloned`. A missing field is a compile error.
 #[macro_export]
 macro_rules! clone_in_place {

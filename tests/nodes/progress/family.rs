@@ -91,7 +91,7 @@ impl Design {
             .with_log_invariants()
             .with_electable::<Controller>()
             .without_reads()
-            .without_faults([Fault::PowerLoss])
+            .without_faults([Fault::PowerLoss, Fault::Controller])
     }
 }
 

@@ -356,12 +356,21 @@ impl ModelArguments {
         }
         let given = || parameters.iter().filter_map(|it| Some((it, self.text_of(it)?)));
         let refusal = |it: &Parameter<M>, why: &str| format!("--{}: {why}", it.option());
+        let default = model.clone();
         for (parameter, text) in given() {
             parameter.set_text(&mut model, text).map_err(|why| refusal(parameter, &why))?;
         }
         // A later option may take the effect of an earlier one away.
-        for (parameter, _) in given() {
-            if let Some(why) = model.ignores_option(parameter.name()) {
+        for (parameter, text) in given() {
+            // A change of a list, as in `+lose_disk`, does not ask for the rest of that list.
+            let is_inherited = |why: &&str| {
+                let mut unchanged = model.clone();
+                text.starts_with(['+', '-'])
+                    && parameter.set(&mut unchanged, &parameter.get(&default)).is_ok()
+                    && unchanged.ignores_option(parameter.name()) == Some(why)
+            };
+            if let Some(why) = model.ignores_option(parameter.name()).filter(|it| !is_inherited(it))
+            {
                 return Err(refusal(parameter, why).into());
             }
         }

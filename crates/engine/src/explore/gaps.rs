@@ -4,6 +4,7 @@ use super::{Explored, Extent};
 use crate::model::Checked;
 use crate::result::{Cause, CheckResult, Gap};
 use crate::run::NO_PANIC;
+use highwater_base::text::counted;
 
 impl<M: Checked> Explored<M> {
     /// The result, without the gaps that only the model and the bounds can name.
@@ -32,7 +33,7 @@ impl<M: Checked> Explored<M> {
             Extent::Memory => "memory",
             Extent::Interrupted => "time",
         };
-        let subject = format!("{} visited states were not expanded", self.unexpanded);
+        let subject = format!("the steps from {}", counted(self.unexpanded, "visited state"));
         Some(Cause::Unfinished.gap(subject).in_brief(limit))
     }
 
@@ -40,7 +41,10 @@ impl<M: Checked> Explored<M> {
         let (halted, beyond) = (self.counts.halted, self.counts.beyond);
         let mut gaps = Vec::new();
         if halted > 0 {
-            gaps.push(Cause::Limit.gap(format!("a limit of the model cut off {halted} paths")));
+            gaps.push(
+                Cause::Limit
+                    .gap(format!("a limit of the model cut off {}", counted(halted, "path"))),
+            );
         }
         if beyond > 0 && self.is_reduced {
             let subject = format!(

@@ -49,7 +49,7 @@ pub(super) struct Counters {
 }
 
 /// The state of the controller and of all brokers.
-#[derive(PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug)]
 pub struct KraftState {
     /// Unfenced brokers; the others in [`KraftState::registrations`] are fenced.
     pub(super) unfenced: Brokers,
@@ -73,14 +73,6 @@ pub struct KraftState {
     pub(super) counters: Counters,
     /// Not part of a state's identity: the same in all states of an exploration.
     pub(super) settings: KraftSettings,
-}
-
-impl Clone for KraftState {
-    /// Copies the lists as blocks; a derived `clone` would copy item by item.
-    fn clone(&self) -> Self {
-        let (messages, handled) = (self.messages.clone(), self.handled.clone());
-        Self { metadata: self.metadata.clone(), messages, handled, ..*self }
-    }
 }
 
 impl KraftState {

@@ -46,9 +46,11 @@ impl Summary {
         let strong = coverage.lost_writes("ALL_ISR");
         if strong.writes > 0 {
             let writes = counted(strong.writes, "accepted ALL_ISR write");
-            self.detail(format!(
-                "{writes} lost every copy, as in a total power loss; only serving without them is a violation"
-            ));
+            let rule = "The protocol allows that, but must then stop serving.";
+            self.note(
+                "Lost writes",
+                format!("{writes} lost every copy, as when all nodes lose power. {rule}"),
+            );
             let sequences = counted(strong.sequences, "sequence");
             self.detail(format!(
                 "service stopped in {} of the {sequences} that lost an ALL_ISR write",

@@ -3,7 +3,7 @@
 use super::Summary;
 use console::measure_text_width as columns;
 use highwater_base::text::{cut, harmless, typed};
-use highwater_engine::result::{Gap, joined};
+use highwater_engine::result::{Gap, Verdict, joined};
 use highwater_render::paragraph;
 
 const WIDTH: usize = 80;
@@ -30,7 +30,12 @@ impl Summary {
         let with_notes =
             (1..=self.notes.len()).rev().map(|notes| self.laid_out(gaps, notes, LETTERS_MAX));
         let folded = |whole| self.laid_out(whole, 0, LETTERS_MAX);
-        with_notes.chain((0..=gaps).rev().map(folded)).find(fits).unwrap_or_else(|| folded(0))
+        // The first reason for an undecided verdict never gives way.
+        let least = usize::from(self.verdict == Verdict::Undecided).min(gaps);
+        with_notes
+            .chain((least..=gaps).rev().map(folded))
+            .find(fits)
+            .unwrap_or_else(|| folded(least))
     }
 
     /// All of it, with the details.
