@@ -25,13 +25,13 @@ use std::time::Instant;
 pub(crate) struct Journal<'p, M: Checked> {
     pub(super) plan: &'p Plan<'p, M>,
     pub(super) proceed: &'p (dyn Fn() -> bool + Sync),
-    scope: TestScope,
     /// No step of the model runs under this lock, because a step may never end.
     state: Mutex<State<M>>,
 }
 
 pub(super) struct State<M: Checked> {
     pub(super) stages: Vec<Stage>,
+    pub(super) scope: TestScope,
     /// The last stage that has begun, and when.
     pub(super) running: (String, Instant),
     /// The findings that are not violations in saved scenarios.
@@ -55,6 +55,7 @@ impl<'p, M: Checked> Journal<'p, M> {
     pub(crate) fn new(plan: &'p Plan<'p, M>, proceed: &'p (dyn Fn() -> bool + Sync)) -> Self {
         let state = State {
             stages: plan.configuration.iter().cloned().collect(),
+            scope: plan.widest().test_scope(Method::Search),
             running: ("start".into(), Instant::now()),
             others: Vec::new(),
             saved: SavedRuns::default(),
@@ -66,8 +67,7 @@ impl<'p, M: Checked> Journal<'p, M> {
             unwritten: BTreeSet::new(),
             has_ended: false,
         };
-        let scope = plan.widest().test_scope(Method::Search);
-        let journal = Self { plan, proceed, scope, state: Mutex::new(state) };
+        let journal = Self { plan, proceed, state: Mutex::new(state) };
         journal.change(|_| ());
         journal
     }
@@ -165,7 +165,7 @@ impl<'p, M: Checked> Journal<'p, M> {
                 "this stage has not ended: the nightly run is running, was killed, or has failed";
             stages.push(Stage::not_run(&state.running.0, why));
         }
-        let coverage = Coverage::within(model, &state.tally, model.usual(), self.scope.clone())
+        let coverage = Coverage::within(model, &state.tally, model.usual(), state.scope.clone())
             .with_remedies(|counter| state.sightings.iter().find_map(|it| it.remedy(counter)));
         let mut result = NightlyResult {
             format: NIGHTLY_FORMAT.into(),

@@ -33,6 +33,7 @@ use crate::report::{Ending, NightlyFinding, Stage};
 use highwater_base::stop;
 use highwater_engine::model::Checked;
 use highwater_engine::run::Scenario;
+use highwater_engine::test_scope::Method;
 use highwater_engine::watch::Unfinished;
 use saved::FailingRun;
 use std::time::{Duration, Instant};
@@ -71,6 +72,10 @@ impl<M: Checked> Journal<'_, M> {
             self.stage("causes", || searches::hidden(self, "causes"));
             on_stage("shrinking");
             self.stage("shrinking", || self.finish_shrinking());
+        } else if stop::failure().is_none() && !stop::is_requested() {
+            // A program may have exceeded a limit in a step of no counted run.
+            let scope = self.widest().test_scope(Method::Search);
+            self.state().scope = scope;
         }
         Ok(())
     }
