@@ -138,9 +138,9 @@ fn an_exploration_names_the_service_that_it_leaves_open() {
         ("isr:fetch", [false, true]),
     ] {
         let text = run(&format!("explore --model {options} --operations deliver=2"), 0).words();
-        let gap = text.split("NOT CHECKED: ").find_map(|it| it.split_once("(`search` tests it"));
-        let (names, _) = gap.expect(&text);
-        assert_eq!(["load", "failover"].map(|it| names.contains(it)), expected, "{text}");
+        let gaps = text.split("NOT CHECKED: ").filter_map(|it| it.split_once(" ("));
+        let names: Vec<_> = gaps.flat_map(|(names, _)| names.split("; ")).collect();
+        assert_eq!(["load", "failover"].map(|it| names.contains(&it)), expected, "{text}");
     }
 }
 

@@ -203,8 +203,12 @@ fn searches_try_runs_as_long_as_the_model_needs() {
         1,
         &["at operation 1102", "lengths 5 to 1280, "],
     );
-    expect("search --sequences 9999", 0, &["lengths 5 to 40\n"]);
-    expect("search --mistake own-length --sequences 9999", 0, &["lengths 7 to 9\n"]);
+    expect("search --sequences 9999", 0, &[" 5 to 40 operations in a sequence\n"]);
+    expect(
+        "search --mistake own-length --sequences 9999",
+        0,
+        &[" 7 to 9 operations in a sequence\n"],
+    );
 }
 
 #[test]
@@ -280,10 +284,7 @@ fn tests_of_broken_models_fail() {
     let fails = |test: &dyn Fn(), text| assert!(caught(test).unwrap_err().contains(text), "{text}");
     let counter = |mistake| Counter { mistake, ..Counter::default() };
     let search = |lab: Lab| lab.check_search(1000, &folder);
-    fails(
-        &|| search(Lab::from(counter("none"))),
-        "1000 sequences, lengths 5 to 40:\nNOT TESTED: never-due",
-    );
+    fails(&|| search(Lab::from(counter("none"))), "NOT TESTED: never-due");
     fails(&|| search(Lab::from(Tasks { tasks: 3 })), "no property to check");
     fails(&|| search(Lab::from(Token)), "VIOLATED");
     fails(&|| search(Lab::new().model(Unborn)), "no initial state");

@@ -53,10 +53,10 @@ pub struct Picture {
     #[doc(hidden)]
     #[serde(skip)]
     pub unjudged: Vec<Gap>,
-    /// Whether the text shows each phase in full, also one without a violation.
+    /// Whether `--trace` is given. A clean run then shows its recovery.
     #[doc(hidden)]
     #[serde(skip)]
-    pub shows_all_phases: bool,
+    pub is_traced: bool,
     /// The expected result, as text; null if the scenario has none.
     pub expectation: Option<String>,
     /// Whether the run is as expected; null if nothing is expected or the run is undecided.
@@ -229,7 +229,7 @@ impl Picture {
 
     /// Whether a diagram shows the step in full. True for each operation, and for the phase of the first violation.
     pub(super) fn is_in_full(&self, step: usize) -> bool {
-        self.shows_all_phases
+        self.is_traced && self.violations.is_empty()
             || self.steps[step].number.is_some()
             || self.violations.first().is_some_and(|violation| violation.step == step)
     }

@@ -350,7 +350,7 @@ impl Recorder {
             verdict: result.verdict().word().into(),
             result,
             unjudged: remarks.unjudged,
-            shows_all_phases: false,
+            is_traced: false,
             expectation: file.expectation.map(Expectation::in_words),
             expectation_met: file.expectation.and_then(|it| it.judge(verdict)).filter(|_| !is_open),
             halted: verdict.halted.map(str::to_owned),

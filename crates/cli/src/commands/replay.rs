@@ -182,7 +182,7 @@ impl Replay {
             } else {
                 Picture::checking(scenario, selection).in_file(file)
             };
-            picture.shows_all_phases = self.trace && picture.violations.is_empty();
+            picture.is_traced = self.trace;
             if picture.violations.is_empty() {
                 require_sound_program(file)?;
             }

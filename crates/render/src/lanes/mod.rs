@@ -18,8 +18,6 @@ const GUTTER: usize = 7;
 /// Length of a message that is shown in full where it is sent.
 const SENT_MAX: usize = 32;
 
-const TRACE: &str = "--trace shows all events";
-
 const BOLD: &str = "1";
 const DIM: &str = "2";
 const RED: &str = "1;31";
@@ -111,7 +109,7 @@ impl<'p> Lanes<'p> {
         let violations = self.picture.violations_at(index);
         let violations: Vec<_> = violations.map(|one| one.invariant.clone()).collect();
         if !self.picture.is_in_full(index) {
-            self.across("", DIM, &format!("afterwards {} ({TRACE})", step.words));
+            self.across("", DIM, &format!("afterwards {}{}", step.words, self.hint_of_trace()));
             self.violations(&violations);
             return;
         }
@@ -148,6 +146,10 @@ impl<'p> Lanes<'p> {
         self.across(&label, BOLD, &words);
     }
 
+    const fn hint_of_trace(&self) -> &'static str {
+        if self.picture.is_traced { "" } else { " (--trace shows all events)" }
+    }
+
     fn effects(&mut self, step: &Step, before: &State, after: &State) {
         if step.events.iter().any(|it| *self.picture.kind_of(it) == STALL_HEADING) {
             self.stall(step);
@@ -155,7 +157,7 @@ impl<'p> Lanes<'p> {
             for words in &repeated {
                 self.across("", "", words);
             }
-            self.across("", DIM, &format!("it ends like this ({TRACE}):"));
+            self.across("", DIM, &format!("it ends like this{}:", self.hint_of_trace()));
         } else {
             self.events(step, after);
         }

@@ -105,9 +105,10 @@ impl Coverage {
         let given = counters_in(&self.counters[COMMANDS_GIVEN]).into_iter();
         let inert = given
             .filter(|(name, given)| *given > 0 && self.counters[COMMANDS_WITH_EFFECT][name] == 0);
-        let inert: Vec<_> =
-            inert.map(|(name, _)| format!("a visible effect of the command {name}")).collect();
-        Cause::NeverReached.gap_of(&inert)
+        let names: Vec<_> = inert.map(|(name, _)| name).collect();
+        let gap = Cause::NeverReached.gap_of(&names)?;
+        let commands = if names.len() == 1 { "command" } else { "commands" };
+        Some(Gap { subject: format!("a visible effect of the {commands} {}", gap.subject), ..gap })
     }
 
     /// The model's claims that `--stress` has kept from being tested.

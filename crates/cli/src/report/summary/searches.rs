@@ -46,10 +46,9 @@ impl Summary {
         let strong = coverage.lost_writes("ALL_ISR");
         if strong.writes > 0 {
             let writes = counted(strong.writes, "accepted ALL_ISR write");
-            let rule = "The protocol allows that, but must then stop serving.";
             self.note(
                 "Lost writes",
-                format!("{writes} lost every copy, as when all nodes lose power. {rule}"),
+                format!("{writes} lost every copy, which the protocol allows if all their replicas lose power"),
             );
             let sequences = counted(strong.sequences, "sequence");
             self.detail(format!(
