@@ -30,14 +30,14 @@ class Front(Node):
     def start(self, disk: int | None) -> None:
         self.count_of_commands = 0
         if "idle-timer" in GIVEN:
-            self.set_timer("tidy", 5000)
+            self.tidy()
         if "flood" in GIVEN and disk:
             for number in range(5000):
                 self.send(self.id, "noise", number=number)
         self.save(1)
 
     def tidy(self) -> None:
-        self.set_timer("tidy", 5000)
+        self.set_timer("tidy", 300 if "shorter" in GIVEN else 5000)
 
     def on_noise(self, sender: int, number: int) -> None:
         pass
@@ -76,6 +76,6 @@ serve(
     nodes=1,
     controller=Keeper,
     rules={"remember": Rule("Save the log.", off=True, workaround="workaround" in GIVEN)},
-    claims=["linearizable", "responsive"],
+    claims=["linearizable", "serving-under-load" if "only-load" in GIVEN else "responsive"],
     **declared,
 )

@@ -50,6 +50,23 @@ fn a_long_timer_is_undecided_until_one_of_three_remedies() {
 }
 
 #[test]
+fn a_load_that_is_cut_short_names_the_idle_timer() {
+    let folder = Folder::new();
+    for (timer, remedy) in
+        [("", "5000 ticks, but a load allows"), ("shorter", "300 ticks, and seems idle")]
+    {
+        let arguments = format!("only-load idle-timer {timer}");
+        let text = run(&folder, SEARCH, &arguments, 3).words();
+        assert!(
+            text.contains(&format!("could be judged the timer \"tidy\" has {remedy}")),
+            "{text}"
+        );
+        run(&folder, SEARCH, &format!("{arguments} stated"), 0);
+    }
+    run(&folder, "search --sequences 2 --stress load", "only-load idle-timer shorter", 0);
+}
+
+#[test]
 fn a_regression_test_whose_check_is_not_judged_is_undecided() {
     let folder = Folder::new();
     run(&folder, &format!("{SEARCH} --invariant recovery"), "deaf", 1);

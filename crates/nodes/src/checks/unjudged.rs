@@ -28,6 +28,7 @@ impl Unjudged {
                 Reason::LongWindow | Reason::LongLoad | Reason::SuspectedStall => {
                     self.timeout.and_then(|it| remedy::of_long_timeout(setup, it))
                 }
+                Reason::IdleTimer => self.timeout.and_then(|it| remedy::of_idle_timer(setup, it)),
                 Reason::Saturated => remedy::of_saturation(setup),
                 _ => None,
             };

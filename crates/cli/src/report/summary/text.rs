@@ -62,8 +62,7 @@ impl Summary {
             if !labels.contains(&label) {
                 labels.push(label);
                 let gaps = folded.iter().filter(|it| it.cause.label() == label);
-                let names = joined(&gaps.map(Gap::briefly).collect::<Vec<_>>());
-                text += &wrapped(&format!("{label}: "), &shortened(&names, letters), INDENT);
+                text += &only_names(label, gaps.map(Gap::briefly), letters);
             }
         }
         text.extend(self.notes.iter().take(notes).map(|(label, note)| labelled(label, note)));
@@ -80,6 +79,26 @@ impl Summary {
         text.extend((!after.is_empty()).then(|| labelled("", after)));
         text
     }
+}
+
+/// The names of gaps, up to this number of letters. Each row has the label, so that `grep` finds every gap.
+fn only_names<'g>(label: &str, names: impl Iterator<Item = &'g str>, letters: usize) -> String {
+    let start = format!("{label}: ");
+    let mut rows: Vec<Vec<&str>> = Vec::new();
+    for name in names {
+        let fits = |row: &[&str]| start.len() + columns(&joined(&[row, &[name]].concat())) <= WIDTH;
+        match rows.last_mut() {
+            Some(row) if fits(row) => row.push(name),
+            _ => rows.push(vec![name]),
+        }
+    }
+    let mut left = Some(letters);
+    let shown = rows.iter().map(|row| joined(row)).map_while(|words| {
+        let room = left?;
+        left = room.checked_sub(words.chars().count());
+        Some(wrapped(&start, &shortened(&words, room.max(1)), INDENT))
+    });
+    shown.collect()
 }
 
 /// A gap with its remedy, and then its reason.

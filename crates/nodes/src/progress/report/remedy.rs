@@ -35,6 +35,20 @@ pub(crate) fn of_long_timeout(setup: &Setup, Timeout { ticks, timer }: Timeout) 
     })
 }
 
+/// What to do about a load that a search has cut short, because its longest timer does nothing.
+pub(crate) fn of_idle_timer(setup: &Setup, timeout: Timeout) -> Option<String> {
+    of_long_timeout(setup, timeout).or_else(|| {
+        let Timeout { ticks, timer } = timeout;
+        let remedy = format!("state `{}`, or give `--stress load`", Call::LONGEST_TIMEOUT);
+        let remedy = if setup.is_built_in {
+            "give `--stress load`".into()
+        } else {
+            setup.translated(remedy)
+        };
+        Some(format!("the timer {:?} has {ticks} ticks, and seems idle; {remedy}", timer?))
+    })
+}
+
 /// What to do about loads whose clients have kept pausing.
 pub(crate) fn of_saturation(setup: &Setup) -> Option<String> {
     (!setup.is_built_in)

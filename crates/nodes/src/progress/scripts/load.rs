@@ -27,6 +27,7 @@ pub(super) fn play(driver: &mut Driver<'_>, recovery: &mut Recovery) -> Result<V
             break;
         }
         if writer.is_served && may_end_load(driver, &writer, ticks, needed.min(DENSE_TICKS_MAX)) {
+            recovery.timeout = Some(timeout);
             return Ok(Verdict::NotJudged(Reason::IdleTimer));
         }
         let mut interval = 1;
