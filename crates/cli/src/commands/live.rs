@@ -257,9 +257,9 @@ impl Live {
     fn say(&self, text: &str, mut json: Value, result: &CheckResult) -> Result<Verdict, Failed> {
         add_why_undecided(&mut json, result);
         if self.json {
-            print_json(&json)?
+            print_json(&json)?;
         } else {
-            print(text)?
+            print(text)?;
         }
         Ok(result.verdict())
     }

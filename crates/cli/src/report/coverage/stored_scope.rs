@@ -44,7 +44,7 @@ impl StoredScope {
             match words.strip_prefix(UNCHECKED) {
                 None => scope.gaps.push(Cause::NotApplicable.gap(name).because(words).listed()),
                 Some(how) if self.test_scope.is_none() => {
-                    scope.gaps.push(Cause::NotChecked.gap(name).because(how))
+                    scope.gaps.push(Cause::NotChecked.gap(name).because(how));
                 }
                 Some(_) => {}
             }

@@ -132,7 +132,7 @@ impl<M: Checked> ExploreReport<'_, M> {
                 summary.note("Audit", format!("{what}: every state"));
             }
             Some(states) => {
-                summary.note("Audit", format!("{what}: {states} states, from every depth"))
+                summary.note("Audit", format!("{what}: {states} states, from every depth"));
             }
             None => {}
         }
