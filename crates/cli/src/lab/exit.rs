@@ -1,6 +1,5 @@
 //! Exit codes and fatal errors.
 
-use highwater_base::verdict::{CLEAN, NONDETERMINISTIC, VIOLATED};
 use highwater_engine::result::Verdict;
 use std::fmt;
 use std::process::ExitCode;
@@ -28,16 +27,6 @@ impl Exit {
     #[must_use]
     pub fn and(self, other: Self) -> Self {
         if self.gravity() < other.gravity() { other } else { self }
-    }
-
-    /// The exit code for a verdict on the files of a real system.
-    pub(crate) fn of_verdict(verdict: &str) -> Self {
-        match verdict {
-            CLEAN => Self::Clean,
-            VIOLATED => Self::Violated,
-            NONDETERMINISTIC => Self::Nondeterministic,
-            _ => Self::Undecided,
-        }
     }
 
     /// Prints the error of a command, if it has one, and returns the exit code.

@@ -1,6 +1,6 @@
 //! The command `validate kafka`.
 
-use crate::commands::validate::kafka::{Filter, Folder, Report, validate};
+use crate::commands::validate::kafka::{Filter, Folder, validate};
 use crate::lab::{Exit, Failed, Pages, print, print_json, thread_pool};
 use clap::Args;
 use highwater_base::page::PAGE;
@@ -67,10 +67,6 @@ impl Kafka {
         } else {
             print(&report.to_text(self.lives))?;
         }
-        Ok(exit_of(&report))
+        Ok(super::exit_of(report.verdict()))
     }
-}
-
-fn exit_of(report: &Report) -> Exit {
-    Exit::of_verdict(report.verdict())
 }

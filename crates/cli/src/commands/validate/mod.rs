@@ -11,6 +11,19 @@ mod history_command;
 mod kafka_command;
 pub mod trace;
 
+use crate::lab::Exit;
+use highwater_base::verdict::{CLEAN, NONDETERMINISTIC, VIOLATED};
+
 pub use command::Validate;
 #[doc(inline)]
 pub use {highwater_brokers as kafka, highwater_history as history};
+
+/// The exit code for a verdict on the files of a real system.
+fn exit_of(verdict: &str) -> Exit {
+    match verdict {
+        CLEAN => Exit::Clean,
+        VIOLATED => Exit::Violated,
+        NONDETERMINISTIC => Exit::Nondeterministic,
+        _ => Exit::Undecided,
+    }
+}

@@ -1,5 +1,6 @@
 //! The command `validate trace`.
 
+use crate::commands::validate::exit_of;
 use crate::commands::validate::trace::TraceReport;
 use crate::lab::options::InvariantOptions;
 use crate::lab::{Exit, Failed, Lab, Pages, parse, print, print_json, width};
@@ -91,12 +92,12 @@ impl TraceCommand {
             let fit = fit.as_ref().map_or("", |(text, ..)| text);
             print(&format!("{lanes}{}{fit}", report.to_text()))?;
         }
-        let exit = Exit::of_verdict(report.verdict());
+        let exit = exit_of(report.verdict());
         Ok(match fit.map(|(.., ending)| ending) {
             None => exit,
             // If no general invariant applies, the model's own verdict counts.
-            Some(Ending::Fits(found)) if report.tests_nothing() => Exit::of_verdict(found.verdict),
-            Some(Ending::Fits(found)) => exit.and(Exit::of_verdict(found.verdict)),
+            Some(Ending::Fits(found)) if report.tests_nothing() => exit_of(found.verdict),
+            Some(Ending::Fits(found)) => exit.and(exit_of(found.verdict)),
             Some(Ending::Stops { .. }) => Exit::Violated,
             Some(Ending::TooMany) => exit.and(Exit::Undecided),
         })
