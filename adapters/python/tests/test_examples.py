@@ -51,7 +51,7 @@ def test_a_controller_that_obeys_a_deposed_leader_is_found(highwater, examples, 
     hidden = obedient.replace("(Member, Assigning)", "(Member)")
     (tmp_path / "hidden.py").write_text(hidden.replace("(Node, Fencing)", "(Node)"))
     unchecked = "NOT CHECKED: stale-epoch-rejection at the controller"
-    assert unchecked in highwater(0, search, "hidden.py")
+    assert unchecked in highwater(0, f"{search} --faults -controller", "hidden.py")
 
 
 def test_findings_fail_until_the_bug_is_fixed(highwater, examples, tmp_path):

@@ -97,8 +97,8 @@ def changed(highwater: Run, tmp_path: Path) -> Run:
 
 
 def gaps(changed: Run, *changes: tuple[str, str]) -> str:
-    """The whole summary of a clean search, without its tables."""
-    return changed(0, *changes, command=f"{SEARCH} --show-coverage").partition(" Next ")[0]
+    """The whole summary, without its tables. It is undecided, since the leader never changes."""
+    return changed(3, *changes, command=f"{SEARCH} --show-coverage").partition(" Next ")[0]
 
 
 def test_a_correct_protocol_meets_both_kinds_of_stale_messages(changed: Run) -> None:
@@ -114,7 +114,7 @@ def test_a_kind_that_no_message_has_is_named(changed: Run) -> None:
 
 
 def test_undeclared_epochs_are_named(changed: Run) -> None:
-    printed = changed(0, ("Node, Fencing", "Node"), ("Assigning, Fencing", "Assigning"))
+    printed = gaps(changed, ("Node, Fencing", "Node"), ("Assigning, Fencing", "Assigning"))
     assert "NOT CHECKED: controller and broker epochs" in printed
     assert "declare them by `Fencing`" in printed
 

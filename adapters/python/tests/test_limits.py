@@ -67,19 +67,19 @@ def run(highwater: Run, tmp_path: Path) -> Run:
     ],
 )
 def test_an_untested_load_names_its_cause(run: Run, declared: str, cause: str) -> None:
-    text = run(0, f"{LOAD} --sequences 2", BATCHING.format(declared=declared))
+    text = run(3, f"{LOAD} --sequences 2", BATCHING.format(declared=declared))
     assert "NOT TESTED: responsive" in text
-    assert re.search(rf"NOT JUDGED in 2 sequences: .*\n  {cause}, but .*\s341;\s+shorten", text)
+    assert re.search(rf"UNDECIDED: no load with writes .*\n  {cause}, but .*\s341;\s+shorten", text)
 
 
 def test_merged_shards_have_the_remedy_of_the_whole(run: Run, tmp_path: Path) -> None:
     program = BATCHING.format(declared="")
     search = f"{LOAD} --sequences 4 --keep-going --json"
     for shard in "12":
-        (tmp_path / shard).write_text(run(0, f"{search} --shard {shard}/2", program))
-    whole = json.loads(run(0, search, program))["coverage"]
+        (tmp_path / shard).write_text(run(3, f"{search} --shard {shard}/2", program))
+    whole = json.loads(run(3, search, program))["coverage"]
     assert whole["remedies"]
-    assert json.loads(run(0, "report merge 1 2 --json", program))["coverage"] == whole
+    assert json.loads(run(3, "report merge 1 2 --json", program))["coverage"] == whole
 
 
 def test_the_first_run_beyond_the_budget_is_saved(run: Run, tmp_path: Path) -> None:
@@ -111,10 +111,11 @@ def test_a_night_names_the_timer_that_prevents_loads(run: Run, tmp_path: Path) -
     assert "has 1000 ticks" in (tmp_path / "out/summary.md").read_text()
 
 
-def test_a_passed_regression_test_names_what_it_has_not_judged(run: Run) -> None:
+def test_a_regression_test_whose_load_is_not_judged_is_undecided(run: Run) -> None:
     program = BATCHING.format(declared="")
     run(1, LOAD, program.replace("1000", "3").replace("== 128", "< 0"))
-    printed = run(0, "replay --regression findings --similar 4", program)
-    assert "NOT JUDGED: sustained load that outlasts the longest timer; so this run may" in printed
+    printed = run(3, "replay --regression findings --similar 4", program)
+    assert "NOT JUDGED (sustained load that outlasts the longest timer)" in printed
+    assert 'the timer "flush" has 1000 ticks' in printed
     night = f"{NIGHT} --similar 4 --regression findings"
     assert "has not judged sustained load" in " ".join(run(3, night, program).split())

@@ -67,9 +67,9 @@ def test_each_claim_is_made_or_named(highwater: Run, tmp_path: Path) -> None:
     for claims in ["log"], ["log", "responsive"]:
         (tmp_path / "nodes.py").write_text(IDLE.format(claims=claims))
         search = "search --sequences 1 --ops 1..1 --invariant hw-monotonicity --json"
-        result, _ = json.JSONDecoder().raw_decode(highwater(0, search, "nodes.py"))
+        result, _ = json.JSONDecoder().raw_decode(highwater(3, search, "nodes.py"))
         named = {gap.get("remedy", "") for gap in result["coverage"]["test_scope"]["gaps"]}
         assert not offered(named) & set(claims)
         remedies |= named
     assert offered(remedies) >= set(typing.get_args(Claim)) - FEATURES - COVERED
-    assert {"Option(..., values=[...])", "--faults +controller"} <= remedies
+    assert {"Option(..., values=[...])", "--faults +lose_disk=1"} <= remedies

@@ -95,7 +95,8 @@ def test_each_claim_finds_its_bug(
 ) -> None:
     shutil.copy(examples / "isr.py", tmp_path)
     (tmp_path / "nodes.py").write_text(PROGRAM.format(broker, controller, claims))
-    assert words in highwater(code, "search --sequences 20 --shrink-for 1ms", "nodes.py")
+    search = "search --sequences 20 --shrink-for 1ms --show-coverage"
+    assert words in highwater(code, search, "nodes.py")
 
 
 def test_only_a_given_load_outlasts_an_idle_timer(
@@ -103,7 +104,7 @@ def test_only_a_given_load_outlasts_an_idle_timer(
 ) -> None:
     shutil.copy(examples / "isr.py", tmp_path)
     (tmp_path / "nodes.py").write_text(PROGRAM.format("TidyAndFull", "Controller", SERVICE))
-    assert "idle timer (give --stress load)" in highwater(0, "search --sequences 3", "nodes.py")
+    assert "could be judged\n  the timer" in highwater(3, "search --sequences 3", "nodes.py")
     search = "search --sequences 1 --stress load --shrink-for 1ms"
     assert "the log is full" in highwater(1, search, "nodes.py")
 
@@ -175,7 +176,7 @@ def test_a_stall_shows_its_request_and_the_fields(
     parts: list[str],
 ) -> None:
     (tmp_path / "nodes.py").write_text(BATCHING.format(restarts, bounds))
-    text = highwater(code, "search --sequences 8", "nodes.py")
+    text = highwater(code, "search --sequences 8 --show-coverage", "nodes.py")
     assert all(part in text for part in parts), text
 
 
@@ -234,7 +235,8 @@ def test_a_report_says_when_a_counted_timeout_ends(
     assert 600 <= int(text.split("ends by itself in tick ")[1].split(".")[0]) <= 750
     assert "`longest_timeout`" in text
     (tmp_path / "nodes.py").write_text(COUNTING.format("longest_timeout=600"))
-    highwater(0, search, "nodes.py")
+    # No load can outlast so long a timeout.
+    highwater(3 if clients == "steady-writes" else 0, search, "nodes.py")
 
 
 def test_a_stall_under_load_beside_an_idle_timer_does_not_end_by_itself(
