@@ -118,4 +118,4 @@ def test_a_regression_test_whose_load_is_not_judged_is_undecided(run: Run) -> No
     assert "NOT JUDGED (sustained load that outlasts the longest timer)" in printed
     assert 'the timer "flush" has 1000 ticks' in printed
     night = f"{NIGHT} --similar 4 --regression findings"
-    assert "has not judged sustained load" in " ".join(run(3, night, program).split())
+    assert "UNDECIDED: regression tests (0 of 1" in " ".join(run(3, night, program).split())
