@@ -173,4 +173,10 @@ fn shards_that_are_undecided_alone_may_be_clean_together() {
     first["coverage"]["invariants"]["recovery"]["tested"] = 1.into();
     folder.write("1.json", first.to_string());
     assert!(folder.run("report merge 1.json 2.json", 3).text().starts_with("undecided ("));
+    // A gap that another shard closes does not hide that time has cut off a run.
+    first["coverage"]["invariants"]["recovery"]["tested"] = 0.into();
+    first["why_undecided"] =
+        serde_json::json!([{"cause": "unfinished", "subject": "time has cut off sequence 7"}]);
+    folder.write("1.json", first.to_string());
+    assert!(folder.run("report merge 1.json 2.json", 3).text().starts_with("undecided ("));
 }

@@ -35,7 +35,13 @@ pub fn merge(
     }
     for (file, shard) in &mut shards {
         // The counts of the whole search may close the other gaps of a shard.
-        if shard.verdict == Verdict::Undecided && shard.check_result().verdict() == Verdict::Clean {
+        let counted = shard.check_result();
+        let is_cut_off = shard.why_undecided.iter().any(|stored| {
+            stored.cause == Cause::Unfinished
+                && counted.gaps.iter().all(|it| it.subject != stored.subject)
+        });
+        if is_cut_off || shard.verdict == Verdict::Undecided && counted.verdict() == Verdict::Clean
+        {
             shard
                 .unfinished
                 .push(Cause::Unfinished.gap(format!("a sequence of {file} has no verdict")));
