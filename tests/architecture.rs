@@ -52,7 +52,8 @@ fn every_test_file_is_run() {
 
 /// The dependencies of each crate, without the common prefix.
 fn dependencies() -> BTreeMap<String, BTreeSet<String>> {
-    let crates = ["crates", "models"].into_iter().flat_map(|folder| files(project(folder)));
+    let crates =
+        ["crates", "models", "tools"].into_iter().flat_map(|folder| files(project(folder)));
     let crates = crates.filter(|folder| folder.is_dir());
     let manifests = crates.chain([".", "invariants"].map(project));
     let of_manifest = |folder: PathBuf| {

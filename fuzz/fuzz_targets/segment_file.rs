@@ -2,7 +2,7 @@
 
 #![no_main]
 
-use highwater_brokers::{Filter, Folder, HEADER_BYTES, validate};
+use highwater_data_folders::{Filter, Folder, HEADER_BYTES, validate};
 use libfuzzer_sys::fuzz_target;
 use std::fs;
 use std::path::Path;

@@ -1,4 +1,4 @@
-//! The command `validate kafka`: exit codes and refusals. Its findings are tested in `crates/brokers/tests/brokers`.
+//! The command `validate kafka`: exit codes and refusals. Its findings are tested in `tools/data-folders/tests/folders`.
 
 use crate::support::files::project;
 use assert_cmd::Command;

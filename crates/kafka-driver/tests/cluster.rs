@@ -1,6 +1,6 @@
 //! Drives a real cluster. `HIGHWATER_KAFKA` names the folder with Kafka's jars; `.ci/kafka` runs these tests.
 
-use highwater_brokers::{Filter, Folder, Kind, validate};
+use highwater_data_folders::{Filter, Folder, Kind, validate};
 use serde_json::{Value, json};
 use std::io::{BufRead, BufReader, Write};
 use std::path::{Path, PathBuf};

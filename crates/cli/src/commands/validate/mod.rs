@@ -16,7 +16,7 @@ use highwater_base::verdict::{CLEAN, NONDETERMINISTIC, VIOLATED};
 
 pub use command::Validate;
 #[doc(inline)]
-pub use {highwater_brokers as kafka, highwater_history as history};
+pub use {highwater_data_folders as kafka, highwater_history as history};
 
 /// The exit code for a verdict on the files of a real system.
 fn exit_of(verdict: &str) -> Exit {

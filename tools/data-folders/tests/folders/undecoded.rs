@@ -3,7 +3,7 @@
 use crate::cluster::Cluster;
 use crate::compaction::{set_policy, two};
 use crate::records::{Header, keyed, record};
-use highwater_brokers::Kind;
+use highwater_data_folders::Kind;
 
 /// Two replicas of a compacted topic, cleaned up to their last record.
 fn cleaned(first: &[Vec<u8>], second: &[Vec<u8>]) -> Cluster {

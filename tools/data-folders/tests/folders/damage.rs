@@ -5,7 +5,7 @@ use crate::metadata::{self, Partition, TOPIC};
 use crate::records::{Header, batch, record};
 use highwater_base::dice::{Dice, seeds};
 use highwater_base::test_size::sized;
-use highwater_brokers::Kind;
+use highwater_data_folders::Kind;
 
 /// A segment: its first offset and its batches.
 type Segment = (i64, Vec<Vec<u8>>);

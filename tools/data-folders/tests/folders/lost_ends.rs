@@ -4,7 +4,7 @@
 use crate::cluster::{CONTROLLER_LOG, Cluster, log};
 use crate::metadata::{self, Partition, TOPIC};
 use crate::records::batch;
-use highwater_brokers::Kind;
+use highwater_data_folders::Kind;
 
 /// Assigns replicas of `orders-0` to these brokers.
 fn assign(cluster: &Cluster, replicas: &[i32]) {

@@ -1,7 +1,7 @@
 //! Files and folders that brokers have renamed.
 
 use crate::cluster::{Cluster, log};
-use highwater_brokers::Kind;
+use highwater_data_folders::Kind;
 
 const ID: &str = "abababababababababababababababab";
 

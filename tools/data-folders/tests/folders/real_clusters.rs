@@ -3,7 +3,7 @@
 
 use crate::cluster::{CONTROLLER_LOG, found, report};
 use flate2::read::GzDecoder;
-use highwater_brokers::{Filter, Folder, Kind, Report, validate};
+use highwater_data_folders::{Filter, Folder, Kind, Report, validate};
 use std::fs;
 use std::io::Read;
 use std::path::Path;
@@ -11,7 +11,7 @@ use tempfile::TempDir;
 
 /// Unpacks a tar archive (POSIX, ustar): a header of 512 bytes for each file, and its content in blocks of 512.
 fn unpack(archive: &str, to: &Path) {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/brokers/real").join(archive);
+    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/folders/real").join(archive);
     let mut bytes = Vec::new();
     GzDecoder::new(fs::File::open(path).unwrap()).read_to_end(&mut bytes).unwrap();
     let mut rest = &bytes[..];

@@ -4,7 +4,7 @@ use crate::cluster::Cluster;
 use crate::compaction::{configure, set_policy, two};
 use crate::metadata::{broker_config, cleanup_policy, topic_config};
 use crate::records::keyed;
-use highwater_brokers::Kind;
+use highwater_data_folders::Kind;
 
 /// Two replicas with the keys `k` and `second`, each in its own segment. Only these brokers have the first one.
 fn cluster(with_first: &[u32], second: &str) -> Cluster {

@@ -2,7 +2,7 @@
 
 use crate::cluster::{CONTROLLER_LOG, Cluster};
 use crate::metadata::{self, Partition, TOPIC};
-use highwater_brokers::{Folder, Kind};
+use highwater_data_folders::{Folder, Kind};
 
 const GAP: &str = "not checked: elections and missing replicas";
 

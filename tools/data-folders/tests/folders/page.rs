@@ -1,6 +1,6 @@
 //! `docs/reference/data-folders.md` must explain every finding, and list for every record type whether it is read.
 
-use highwater_brokers::{Kind, RECORD_TYPES};
+use highwater_data_folders::{Kind, RECORD_TYPES};
 
 const PAGE: &str = include_str!("../../../../docs/reference/data-folders.md");
 

@@ -3,7 +3,7 @@
 use crate::cluster::{CONTROLLER_LOG, Cluster};
 use crate::metadata::{self, Change, Partition, TOPIC, register};
 use crate::records::{Header, batch};
-use highwater_brokers::{Kind, RECORD_TYPES};
+use highwater_data_folders::{Kind, RECORD_TYPES};
 use std::path::Path;
 
 /// The findings for a controller's log with these records. The brokers' logs have batches of epoch 2.

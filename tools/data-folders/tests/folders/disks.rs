@@ -1,7 +1,7 @@
 //! Several disks of one broker (`log.dirs`, `metadata.log.dir`).
 
 use crate::cluster::{Cluster, log, report};
-use highwater_brokers::{Folder, Kind};
+use highwater_data_folders::{Folder, Kind};
 
 /// Brokers 1 and 2 have `orders-0` and `payments-0`. Broker 1 has two disks, folders 1 and 2; broker 2 has folder 3.
 fn two_disks() -> Cluster {

@@ -1,7 +1,7 @@
 //! Creates brokers' data folders in a temporary folder.
 
 use crate::records::batch;
-use highwater_brokers::{Filter, Folder, Kind, Report, validate};
+use highwater_data_folders::{Filter, Folder, Kind, Report, validate};
 use std::fs;
 use std::path::PathBuf;
 use tempfile::TempDir;

@@ -4,7 +4,7 @@ use crate::cluster::{CONTROLLER_LOG, Cluster};
 use crate::compaction::{configure, set_policy, two};
 use crate::metadata::{self, Partition, TOPIC, broker_config, cleanup_policy, topic_config};
 use crate::records::{Header, TIME_MS, keyed, record};
-use highwater_brokers::Kind;
+use highwater_data_folders::Kind;
 
 const MINUTE: &str = "60000";
 const DAY: &str = "86400000";

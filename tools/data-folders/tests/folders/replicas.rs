@@ -2,7 +2,7 @@
 
 use crate::cluster::{Cluster, log};
 use crate::records::batch;
-use highwater_brokers::{Folder, Kind};
+use highwater_data_folders::{Folder, Kind};
 use std::path::Path;
 
 #[test]

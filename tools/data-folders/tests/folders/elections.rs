@@ -2,7 +2,7 @@
 
 use crate::cluster::{CONTROLLER_LOG, Cluster};
 use crate::metadata::{self, Change, Partition, TOPIC};
-use highwater_brokers::Kind;
+use highwater_data_folders::Kind;
 
 /// The findings if the controller's log has these changes after the topic's creation.
 fn found(first: &Partition, changes: &[Change<'_>]) -> Vec<Kind> {

@@ -3,7 +3,7 @@
 use crate::cluster::{CONTROLLER_LOG, Cluster, log};
 use crate::metadata::{self, Partition, TOPIC};
 use crate::records::{Header, TIME_MS, batch, keyed, record};
-use highwater_brokers::Kind;
+use highwater_data_folders::Kind;
 
 const DAY_MS: i64 = 24 * 60 * 60 * 1000;
 

@@ -3,7 +3,7 @@
 use crate::cluster::{CONTROLLER_LOG, Cluster, log};
 use crate::metadata::{self, Partition, TOPIC};
 use crate::records::batch;
-use highwater_brokers::Kind;
+use highwater_data_folders::Kind;
 
 fn tell_id(cluster: &Cluster, broker: u32, id: &str) {
     let text = format!("version: 0\ntopic_id: {id}");
