@@ -55,5 +55,5 @@ pub mod raft {
 
 /// The requests by which you drive a cluster of [`async_primary`], [`wal`] or [`raft`] by hand.
 pub mod cluster {
-    pub use highwater_sim::{Cluster, Fault, FaultKind, Served, Written};
+    pub use highwater_ticks::{Cluster, Fault, FaultKind, Served, Written};
 }

@@ -2,8 +2,8 @@
 //! every operation, every trace event.
 
 use crate::support::golden::{assert_all_pass, conformance, reference};
-use highwater_golden::{Conformance, GoldenFile};
 use highwater_isr::GoldenGroup;
+use highwater_ticks::golden::{Conformance, GoldenFile};
 use std::io::Write;
 
 #[test]

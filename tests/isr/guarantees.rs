@@ -7,8 +7,8 @@ use highwater::invariants::{LeaderEpoch, NodeId, NodeSet, Offset};
 use highwater::isr::{
     AckLevel, CatchUpMode, IsrError, IsrGroup, Probe, ReadLevel, WriteReason, WriteResult,
 };
-use highwater_engine::sim::KernelEvent;
 use highwater_isr::{IsrEvent, RejectReason, ShownPayload, Trace, TraceEvent};
+use highwater_ticks::kernel::KernelEvent;
 
 const NODE_1: NodeId = NodeId::new(0);
 const NODE_2: NodeId = NodeId::new(1);

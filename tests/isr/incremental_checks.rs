@@ -5,9 +5,9 @@ use highwater::invariants::{Entry, Event, LeaderEpoch, NodeId, NodeSet, Offset, 
 use highwater::isr::{Partition, Rules, Variant};
 use highwater::run::Scenario;
 use highwater_engine::search::Source;
-use highwater_engine::sim::Untraced;
 use highwater_invariants::{Checker, Findings, GENERAL, Observer, Table};
 use highwater_isr::{Generator, Observed};
+use highwater_ticks::kernel::Untraced;
 
 /// The view without revision numbers, so that a checker cannot skip unchanged parts.
 struct LookAtEverything<'v, V>(&'v V);

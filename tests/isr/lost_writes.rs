@@ -12,11 +12,11 @@ use highwater::picture::Picture;
 use highwater::run::Scenario;
 use highwater_engine::run::Run;
 use highwater_engine::search::{Source, Tally};
-use highwater_engine::sim::Untraced;
 use highwater_invariants::ledger::Promises;
 use highwater_invariants::{GENERAL, ISR_PROTOCOL, Observer};
 use highwater_isr::{Generator, Observed, Profile};
 use highwater_render::NoticePicture;
+use highwater_ticks::kernel::Untraced;
 
 /// A run at its end.
 fn finished(scenario: &Scenario<IsrModel>, selection: Selection) -> Run<'_, IsrModel> {

@@ -5,7 +5,7 @@ use crate::support::isr::{accepted, three_nodes, tick};
 use highwater::invariants::{NodeSet, Offset};
 use highwater::isr::{AckLevel, GroupBuilder, IsrGroup, WriteReason, WriteResult, WriteTicket};
 use highwater_isr::{IsrEvent, Trace, TraceEvent};
-use highwater_sim::Told;
+use highwater_ticks::Told;
 
 /// Three nodes with `min.insync.replicas` 2, none of which leaves the ISR for lag.
 fn patient() -> GroupBuilder {

@@ -6,10 +6,10 @@ use highwater::invariants::{AckLevel, Event, KeyId};
 use highwater::isr::{Guard, Hw, Partition, Reads, Rules, Settings, Variant};
 use highwater_base::test_size::sized;
 use highwater_engine::search::Source;
-use highwater_engine::sim::{KernelEvent, KernelTrace, Tick, Untraced};
 use highwater_invariants::vocabulary::protocol::{Reply, Request, Step, Transfer};
 use highwater_invariants::{Checker, Findings, ISR_PROTOCOL, Observer, Watch};
 use highwater_isr::{Generator, Recorder, ShownPayload};
+use highwater_ticks::kernel::{KernelEvent, KernelTrace, Tick, Untraced};
 
 const HARDENED: Rules = Rules::of(Variant::Hardened);
 

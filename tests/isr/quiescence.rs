@@ -5,9 +5,9 @@ use highwater::invariants::{Event, Settled, View};
 use highwater::isr::{Operation, Partition, Variant};
 use highwater::run::{Phase, Scenario, run};
 use highwater_engine::search::Source;
-use highwater_engine::sim::Untraced;
 use highwater_invariants::{GENERAL, Observer};
 use highwater_isr::Observed;
+use highwater_ticks::kernel::Untraced;
 
 /// Without the guard, a follower with entries that the leader lacks receives an unsuitable replay again and again, each
 /// time after a pause.

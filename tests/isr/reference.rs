@@ -2,7 +2,7 @@
 //! shares no code with the model. The reference has no clock and no packets, so time passes after each request.
 
 use highwater::isr::{AckLevel, IsrGroup, ReadLevel, Rules, Variant};
-use highwater_engine::sim::Untraced;
+use highwater_ticks::kernel::Untraced;
 use proptest::prelude::*;
 use proptest::test_runner::{Config, RngSeed};
 use proptest_state_machine::{ReferenceStateMachine, StateMachineTest, prop_state_machine};

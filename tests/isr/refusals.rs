@@ -5,8 +5,8 @@ use highwater::isr::{IsrError, Outcome};
 use highwater::model::{self, Model};
 use highwater::run::Scenario;
 use highwater_engine::search::Source;
-use highwater_engine::sim::Untraced;
 use highwater_isr::Generator;
+use highwater_ticks::kernel::Untraced;
 use serde_json::{Value, json};
 
 #[test]

@@ -6,7 +6,7 @@ use highwater::model::Model;
 use highwater::scenario::ScenarioFile;
 use highwater_engine::search::{Campaign, Results, Stop};
 use highwater_isr::{Generator, IsrEvent, Trace, TraceEvent};
-use highwater_sim::Told;
+use highwater_ticks::Told;
 use std::collections::BTreeMap;
 use std::ops::Range;
 use std::path::Path;

@@ -13,7 +13,7 @@ use highwater_engine::run::Scenario;
 use highwater_engine::scenario::ScenarioError;
 use highwater_engine::search::{SequenceOptions, Sequences};
 use highwater_fuzzing::{Codec, FuzzTarget};
-use highwater_golden::{Conformance, GoldenFile, Reference, conform};
+use highwater_ticks::golden::{Conformance, GoldenFile, Reference, conform};
 use highwater_trace::{
     ByEvents, ByPictures, Fit, FitLimits, Trace, Traced, Tracer, fit_within, record, written,
 };

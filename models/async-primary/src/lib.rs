@@ -1,4 +1,4 @@
-//! An asynchronous primary and its replicas, on the simulation kernel of [`highwater_engine::sim`].
+//! An asynchronous primary and its replicas, on the simulation kernel of [`highwater_ticks::kernel`].
 //!
 //! `PROTOCOL.md` (below) specifies each step; comments refer to its sections. [`AsyncPrimaryCluster`] is the API for
 //! callers, with names and byte strings. [`AsyncPrimaryState`] is the same group with small ids, which the engines
@@ -25,7 +25,7 @@ use apply::Answer;
 use configuration::Settings;
 use events::Event;
 use highwater_registry::Registration;
-use highwater_sim::prelude::*;
+use highwater_ticks::prelude::*;
 use operation::Op;
 use packet::{Content, Packet};
 use panel::in_words;
@@ -34,7 +34,7 @@ use state::{BacklogEntry, Image, Replica, State};
 pub use apply::Answer as AsyncPrimaryAnswer;
 pub use configuration::{AsyncPrimaryConfiguration, Settings as AsyncPrimarySettings};
 pub use events::RejectReason;
-pub use highwater_sim::{Fault as ConfigurationError, Variant};
+pub use highwater_ticks::{Fault as ConfigurationError, Variant};
 pub use model::{AsyncPrimaryModel, registration};
 pub use operation::Op as AsyncPrimaryOperation;
 pub(crate) use packet::{EntryMode, ShownPacket};

@@ -3,7 +3,7 @@
 use crate::prelude::*;
 
 /// The enabled guards.
-pub type Rules = highwater_sim::Rules<Guard>;
+pub type Rules = highwater_ticks::Rules<Guard>;
 
 rules! {
     /// A rule without which something goes wrong.

@@ -1,6 +1,6 @@
 //! Branches of the protocol that a good search must reach.
 
-highwater_sim::branches! { Branch:
+highwater_ticks::branches! { Branch:
     IncrementalCatchUp: "incremental catch-up with entries to replay",
     IncrementalCatchUpOfNothing: "incremental catch-up with nothing to replay",
     FullCatchUp: "full catch-up by snapshot",

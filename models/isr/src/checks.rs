@@ -13,7 +13,7 @@ use highwater_invariants::{
     Canonical, Checker, Event, Evidence, Findings, GENERAL, INVARIANTS, ISR_PROTOCOL, InvariantId,
     Names, Observer, PropertyId, Selection, View, Watch,
 };
-use highwater_sim::losses;
+use highwater_ticks::losses;
 use highwater_trace::Traced;
 
 // `Extended` forwards each of these methods.

@@ -3,9 +3,9 @@
 use crate::{GroupBuilder, IsrGroup, ReadResult, Recorder, Rules, Trace, WriteResult};
 use highwater_engine::model::BadOperation;
 use highwater_engine::panel::Story;
-use highwater_golden::{Golden, NotStarted, Reference};
 use highwater_invariants::{AckLevel, ReadLevel};
-use highwater_sim::{Bytes, Cluster, Fault, Served, Variant, Written, apply_golden};
+use highwater_ticks::golden::{Golden, NotStarted, Reference};
+use highwater_ticks::{Bytes, Cluster, Fault, Served, Variant, Written, apply_golden};
 use serde_json::{Value, json};
 
 impl From<ReadResult> for Served {

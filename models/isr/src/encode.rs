@@ -182,7 +182,7 @@ mod tests {
     use highwater_engine::model::Model;
     use highwater_engine::run::Run;
     use highwater_invariants::GENERAL;
-    use highwater_sim::Variant;
+    use highwater_ticks::Variant;
     use std::collections::HashMap;
 
     /// If each write has a distinct value, digests of parts identify the same states as the complete encoding.

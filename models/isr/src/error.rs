@@ -2,7 +2,7 @@
 
 use crate::Partition;
 use highwater_invariants::{AckLevel, NodeId, ReadLevel};
-use highwater_sim::{Fault, FaultKind, ack_level, read_level};
+use highwater_ticks::{Fault, FaultKind, ack_level, read_level};
 use std::fmt;
 
 /// One error per row: its node or other value, its kind in the reference simulator, a short description, its message.

@@ -5,12 +5,12 @@
 
 use crate::{Partition, ShownPayload};
 use highwater_engine::panel::{Look, Tone};
-use highwater_engine::sim::{KernelEvent, KernelTrace, Tick, Untraced};
 use highwater_invariants::vocabulary::protocol::Step;
 use highwater_invariants::{
     AckLevel, Event, LeaderEpoch, NodeId, NodeSet, Observer, Offset, ReadLevel, ValueId,
 };
-use highwater_sim::{
+use highwater_ticks::kernel::{KernelEvent, KernelTrace, Tick, Untraced};
+use highwater_ticks::{
     CRASHES, DELIVERY, Detail, IS_CUT_OFF, IS_REACHABLE, RESTARTS, TraceNames, details, events,
 };
 use serde::Serialize;
@@ -104,9 +104,9 @@ events! {
 }
 
 /// An event of the kernel or of replication.
-pub type TraceEvent = highwater_sim::TraceEvent<ShownPayload, IsrEvent>;
+pub type TraceEvent = highwater_ticks::TraceEvent<ShownPayload, IsrEvent>;
 /// The recorded events.
-pub type Trace = highwater_sim::Trace<ShownPayload, IsrEvent>;
+pub type Trace = highwater_ticks::Trace<ShownPayload, IsrEvent>;
 
 /// Receives the events of a partition.
 pub trait Recorder: KernelTrace<ShownPayload> {

@@ -4,7 +4,7 @@ use crate::fuzz_input::{decode, encode};
 use crate::{IsrModel, Rules};
 use highwater_engine::run::{RunBuffers, Scenario};
 use highwater_fuzzing::{self as fuzz, Bug, Codec, Fuzzed, MODEL_VARIABLE};
-use highwater_sim::Variant;
+use highwater_ticks::Variant;
 use std::cell::RefCell;
 
 /// The format of [`crate::fuzz_input`], which includes configuration and rules.

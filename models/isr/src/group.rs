@@ -3,9 +3,9 @@
 use crate::error::Granted;
 use crate::protocol::client::Submission;
 use crate::{GroupBuilder, IsrError, Operation, Partition, Recorder, Settings, Trace, WriteReason};
-use highwater_engine::sim::Untraced;
 use highwater_invariants::{AckLevel, KeyId, NodeId, Offset, ReadLevel, ValueId, View, WriteId};
-use highwater_sim::{ClusterNames, ReadAnswer};
+use highwater_ticks::kernel::Untraced;
+use highwater_ticks::{ClusterNames, ReadAnswer};
 
 /// A replicated partition: a leader, its followers, a controller, a clock and a network, all
 /// simulated, all deterministic.

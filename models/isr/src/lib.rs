@@ -1,5 +1,5 @@
 //! The replicated partition: one Kafka-style leader, its followers and a controller that never
-//! fails, on the simulation kernel of [`highwater_engine::sim`].
+//! fails, on the simulation kernel of [`highwater_ticks::kernel`].
 //!
 //! `PROTOCOL.md` (below) specifies its behaviour step by step; comments refer to the sections of that page.
 //! [`IsrGroup`] is the API for callers, with names and byte strings. The engines drive its [`Partition`], where names
@@ -42,7 +42,7 @@ pub use extended::{Extended, IsrProperties};
 pub use generate::{Generator, Profile};
 pub use group::{IsrGroup, ReadResult, WriteResult, WriteTicket};
 pub use highwater_invariants::{AckLevel, ReadLevel};
-pub use highwater_sim::Variant;
+pub use highwater_ticks::Variant;
 pub use model::IsrModel;
 pub use offers::Offers;
 pub use operation::{Operation, Outcome, Row};

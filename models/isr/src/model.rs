@@ -11,9 +11,9 @@ use highwater_engine::model::{
     BadOperation, BadParameter, Class, Identity, Model, Operation as _, Parameter, Rule, Words,
 };
 use highwater_engine::panel::{Legend, Panel, Story};
-use highwater_engine::sim::Untraced;
 use highwater_invariants::{Renaming, Sink};
-use highwater_sim::{ScenarioNames, Variant, cluster_model, log_model};
+use highwater_ticks::kernel::Untraced;
+use highwater_ticks::{ScenarioNames, Variant, cluster_model, log_model};
 use serde_json::Value;
 use std::sync::{Arc, LazyLock};
 
@@ -97,7 +97,7 @@ impl Model for IsrModel {
     }
 
     fn corrected_variants(&self) -> Vec<Self> {
-        let guards = highwater_sim::Rules::of(Variant::Hardened);
+        let guards = highwater_ticks::Rules::of(Variant::Hardened);
         let rules = Rules { guards, ..self.settings.rules };
         vec![self.with(Settings { rules, ..self.settings })]
     }

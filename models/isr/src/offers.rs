@@ -4,7 +4,7 @@ use crate::operation::OperationKind;
 use crate::{Operation, Partition};
 use highwater_engine::model::Operation as _;
 use highwater_invariants::{AckLevel, KeyId, NodeId, ReadLevel, ValueId};
-use highwater_sim::offer;
+use highwater_ticks::offer;
 
 /// Selects the offered operations, with only a few keys, values and delays.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

@@ -3,11 +3,11 @@
 use crate::error::Granted;
 use crate::protocol::client::Submission;
 use crate::{IsrError, Partition, Recorder, WriteReason, WriteResult, steps};
-use highwater_engine::sim::NetworkFault;
 use highwater_engine::{model, operations};
 use highwater_invariants::vocabulary::protocol::Step;
 use highwater_invariants::{AckLevel, KeyId, Names, NodeId, Offset, ReadLevel, ValueId, View};
-use highwater_sim::{Lossy, Named, ReadAnswer, Renamer, ScenarioNames, Slow, answers};
+use highwater_ticks::kernel::NetworkFault;
+use highwater_ticks::{Lossy, Named, ReadAnswer, Renamer, ScenarioNames, Slow, answers};
 
 /// Declares [`Operation`] by [`operations!`], and [`OperationKind`], from rows that begin with their numbers.
 macro_rules! numbered_operations {

@@ -3,7 +3,7 @@
 use crate::Partition;
 use highwater_engine::panel::{Legend, LogEntry, Look, Looks, Mark, Panel};
 use highwater_invariants::{Entry, Names, View};
-use highwater_sim::{SYNCED, draw_links};
+use highwater_ticks::{SYNCED, draw_links};
 
 pub(super) const LEGEND: Legend =
     Legend { group: "ISR", committed: "HW", marks: &[APPLIED, SYNCED] };

@@ -3,7 +3,7 @@
 use crate::Guard;
 use crate::{ConfigurationError, Hw, IsrModel, Offers, Reads, Rules};
 use highwater_engine::model::{BadParameter, Parameter, Rule, Scope};
-use highwater_sim::{NUMBER_MAX, ScenarioNames, Variant, parameters};
+use highwater_ticks::{NUMBER_MAX, ScenarioNames, Variant, parameters};
 use serde_json::{Value, json};
 use std::sync::Arc;
 
@@ -14,7 +14,7 @@ const READS: &[&str] = &["settled", "own-epoch", "below-hw"];
 /// Parameters of the partition and of the offered operations.
 pub(super) fn parameters() -> Vec<Parameter<IsrModel>> {
     let mut all = vec![
-        highwater_sim::Rules::variant_of(|model: &mut IsrModel| &mut model.settings.rules.guards),
+        highwater_ticks::Rules::variant_of(|model: &mut IsrModel| &mut model.settings.rules.guards),
         Parameter::new("nodes", "Number of nodes, or their names, as in a,b,c", nodes, set_nodes)
             .of(Scope::Drawn),
         Parameter::new("leader", "Name of the first leader", leader, set_leader)
@@ -160,7 +160,7 @@ pub(super) fn rules() -> Vec<Rule<IsrModel>> {
             // With `known-per-node`, a node learns only from packets that match its log, so `ApplyMatching` is not
             // needed.
             let is_needed = hw == Hw::Shared || guard != Guard::ApplyMatching;
-            let is_known = is_needed && highwater_sim::Rules::of(guards.variant()).has(guard);
+            let is_known = is_needed && highwater_ticks::Rules::of(guards.variant()).has(guard);
             is_known.then(|| guards.has(guard))
         };
         let switch_off = move |model: &mut IsrModel| {

@@ -1,8 +1,8 @@
 //! The phases after the last operation of a run: does the partition become idle, and does it recover once faults stop?
 
 use crate::{Operation, Partition, Recorder, Settings};
-use highwater_engine::sim::Rest;
 use highwater_invariants::{AckLevel, Event, Settled, View};
+use highwater_ticks::kernel::Rest;
 
 impl Partition {
     /// Runs the partition until it is permanently idle, within a bound.

@@ -3,7 +3,7 @@
 use crate::protocol::state::Controller;
 use crate::{CatchUpMode, IsrGroup};
 use highwater_invariants::{Entry, NodeId, Table, View};
-use highwater_sim::{Bytes, field_name};
+use highwater_ticks::{Bytes, field_name};
 use serde::{Serialize, Serializer};
 use std::collections::BTreeMap;
 

@@ -7,7 +7,7 @@ use highwater_engine::model::{Checked, Fixed};
 use highwater_engine::search::{Profile, SequenceOptions, Sequences};
 use highwater_fuzzing::FuzzTarget;
 use highwater_registry::Registration;
-use highwater_sim::{VARIANTS, Variant, profiles};
+use highwater_ticks::{VARIANTS, Variant, profiles};
 
 /// In the order of [`generate::Profile::ALL`].
 pub(super) const PROFILES: &[Profile] = profiles! {

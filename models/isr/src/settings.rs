@@ -1,9 +1,9 @@
 //! The configuration of a partition, and its validation (PROTOCOL.md section 2).
 
 use crate::{IsrGroup, Recorder, Rules, Trace};
-use highwater_engine::sim::Untraced;
 use highwater_invariants::{KeyId, MAX_NODES, NodeId, ValueId};
-use highwater_sim::{ClusterNames, Variant, has_duplicates, number, settings};
+use highwater_ticks::kernel::Untraced;
+use highwater_ticks::{ClusterNames, Variant, has_duplicates, number, settings};
 use serde::Deserialize;
 
 settings! {
@@ -47,7 +47,7 @@ impl Settings {
     pub(crate) const PROBE_KEY: KeyId = KeyId(0);
 
     /// The value of those writes: the last id, which no scenario reaches.
-    pub const PROBE_VALUE: ValueId = highwater_sim::PROBE_VALUE;
+    pub const PROBE_VALUE: ValueId = highwater_ticks::PROBE_VALUE;
 
     /// Maximum number of messages in flight, not counting those sent directly by operations.
     ///

@@ -3,7 +3,7 @@
 use crate::{IsrModel, Operation, Settings};
 use highwater_engine::model::Operation as _;
 use highwater_invariants::{AckLevel, KeyId, NodeId, NodeSet, ReadLevel, ValueId};
-use highwater_sim::number_of;
+use highwater_ticks::number_of;
 
 /// Complexity of a scenario, apart from its length.
 pub(super) fn complexity(model: &IsrModel, operations: &[Operation]) -> u64 {

@@ -22,8 +22,8 @@
 
 use crate::{IsrModel, Operation, Partition, Profile, Rules, Settings, fuzz_input};
 use highwater_engine::run::Scenario;
-use highwater_engine::sim::Untraced;
 use highwater_invariants::MAX_NODES;
+use highwater_ticks::kernel::Untraced;
 use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest_state_machine::ReferenceStateMachine;

@@ -49,7 +49,7 @@ configuration! { RaftConfiguration:
 /// Reads a pair of numbers from a golden run's configuration.
 fn numbers<'de, D: Deserializer<'de>>(deserializer: D) -> Result<(u64, u64), D::Error> {
     let (low, high) = <(i64, i64)>::deserialize(deserializer)?;
-    Ok((highwater_golden::number(low), highwater_golden::number(high)))
+    Ok((highwater_ticks::golden::number(low), highwater_ticks::golden::number(high)))
 }
 
 impl RaftConfiguration {

@@ -152,8 +152,8 @@ impl RaftGroup {
         self.hosts.send(from, to, message, || message.shown(&self.history));
     }
 
-    pub(super) fn receive(&mut self, message: &highwater_engine::sim::Message<Message>) {
-        let highwater_engine::sim::Message { id, source, destination: node, payload } = *message;
+    pub(super) fn receive(&mut self, message: &highwater_ticks::kernel::Message<Message>) {
+        let highwater_ticks::kernel::Message { id, source, destination: node, payload } = *message;
         if !self.hosts.up.contains(source) || !self.hosts.up.contains(node) {
             return self.hosts.tell(|| Event::MessageIgnored { message_id: id });
         }

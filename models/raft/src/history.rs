@@ -27,7 +27,7 @@ pub struct Said {
 pub type Entry = InLog<Said>;
 
 /// All logs of a group.
-pub type History = highwater_sim::History<Said>;
+pub type History = highwater_ticks::History<Said>;
 
 impl Said {
     /// The content in words, such as `k0=v1` or `no-op`.

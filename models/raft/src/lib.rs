@@ -1,4 +1,4 @@
-//! A Raft group on the simulation kernel of [`highwater_engine::sim`]: nodes elect a leader, which replicates its log to a
+//! A Raft group on the simulation kernel of [`highwater_ticks::kernel`]: nodes elect a leader, which replicates its log to a
 //! majority.
 //!
 //! [`RaftCluster`] is the API for callers, with names and byte strings. [`RaftGroup`] is the same group with small ids.
@@ -46,7 +46,7 @@ use configuration::Settings;
 use events::Event;
 use group::short;
 use highwater_registry::Registration;
-use highwater_sim::prelude::*;
+use highwater_ticks::prelude::*;
 use history::value;
 use operation::Op;
 use panel::in_words;
@@ -58,7 +58,7 @@ pub use configuration::{RaftConfiguration, Settings as RaftSettings};
 pub use events::Reason;
 pub(crate) use group::RaftTrace;
 pub use group::{Member, RaftGroup, RaftGroup as RaftState, Role};
-pub use highwater_sim::{EntryId, Index, Variant as RaftVariant};
+pub use highwater_ticks::{EntryId, Index, Variant as RaftVariant};
 pub(crate) use history::Said;
 pub use history::{Entry, History, Term, Write};
 pub use message::{Append, Appended, Message};

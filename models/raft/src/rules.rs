@@ -3,7 +3,7 @@
 use crate::prelude::*;
 
 /// The enabled rules.
-pub type Rules = highwater_sim::Rules<RaftRule>;
+pub type Rules = highwater_ticks::Rules<RaftRule>;
 
 rules! {
     /// A rule that keeps a group safe.

@@ -1,5 +1,5 @@
 //! Log shipping: a primary, standbys that may be synchronous, and promotion by hand, on the simulation kernel of
-//! [`highwater_engine::sim`].
+//! [`highwater_ticks::kernel`].
 //!
 //! [`WalCluster`] is the API for callers, with names and byte strings. [`WalGroup`] is the same group with small ids,
 //! which the engines drive. `PROTOCOL.md` (below) specifies each step; comments refer to its sections.
@@ -30,7 +30,7 @@ use events::Event;
 use ghost::{Accepted, Promises, WalBranch};
 use group::Waiting;
 use highwater_registry::Registration;
-use highwater_sim::prelude::*;
+use highwater_ticks::prelude::*;
 use operation::{Op, record_in_words, value_at, value_in_words};
 use panel::in_words;
 use payload::{Content, Payload, encoded};
@@ -40,7 +40,7 @@ pub use configuration::WalConfiguration;
 pub(crate) use events::WalRejectReason;
 pub use group::{WalGroup, WalSyncMode};
 pub(crate) use group::{WalNode, WalTrace};
-pub use highwater_sim::{Offers, Variant as WalVariant};
+pub use highwater_ticks::{Offers, Variant as WalVariant};
 pub use model::{WalModel, registration};
 pub use operation::{Op as WalOperation, WalAck};
 pub use payload::ShownPayload;

@@ -11,7 +11,7 @@ use highwater_engine::model::Checked;
 use highwater_invariants::distributed::Read;
 use highwater_invariants::distributed::files::{self, Cluster, Logged};
 use highwater_invariants::{AckLevel, LeaderEpoch, Offset, PropertyId, View, WriteId};
-use highwater_sim::read_level_named;
+use highwater_ticks::read_level_named;
 use std::collections::BTreeMap;
 
 /// Two lines that contradict each other.

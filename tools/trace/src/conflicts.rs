@@ -4,7 +4,7 @@ use crate::across::Contradiction;
 use crate::file::{FileLine, TraceFile};
 use crate::line::Line;
 use highwater_invariants::PropertyId;
-use highwater_sim::Bytes;
+use highwater_ticks::Bytes;
 use std::cell::LazyCell;
 use std::collections::{HashMap, HashSet};
 

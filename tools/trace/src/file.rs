@@ -10,7 +10,7 @@ use crate::text::{self, Fields, Objects, Origin};
 use crate::write_ids;
 use highwater_base::input;
 use highwater_engine::run::Scenario;
-use highwater_sim::read_level_named;
+use highwater_ticks::read_level_named;
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};

@@ -4,7 +4,7 @@ use crate::line::{Header, Line};
 use highwater_invariants::{
     Entry, KeyId, MAX_NODE_IDS, Names, NodeId, NodeSet, Offset, ValueId, WriteId,
 };
-use highwater_sim::{Bytes, Interner, InternerFull};
+use highwater_ticks::{Bytes, Interner, InternerFull};
 use std::collections::{BTreeMap, HashMap, HashSet};
 
 /// Names of nodes, keys and values.

@@ -4,7 +4,7 @@ use crate::line::{Header, Line};
 use highwater_invariants::{
     Belief, Entry, Event, LeaderEpoch, Names, NodeId, NodeSet, Observer, Offset, Settled, View,
 };
-use highwater_sim::{ack_level, read_level};
+use highwater_ticks::{ack_level, read_level};
 
 /// Observes a model, and writes lines for its events and changes.
 pub struct Recorder<'n> {

@@ -6,7 +6,7 @@ use highwater_invariants::{
     Entry, Evidence, Fact, InvariantId, KeyId, LeaderEpoch, PropertyId, ReadLevel, Selection,
     ValueId,
 };
-use highwater_sim::read_level_named;
+use highwater_ticks::read_level_named;
 
 /// The waivers that give up only a part of an invariant, with the names that they have for nodes.
 pub(super) const PARTS: [&str; 3] = [CATCH_UP, FOLLOWER_HW, FRESH_READS];

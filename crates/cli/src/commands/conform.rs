@@ -5,7 +5,7 @@ use crate::lab::{Exit, Failed, Lab};
 use clap::Args;
 use highwater_base::text::expected;
 use highwater_engine::scenario::{Location, ScenarioError};
-use highwater_golden::{Conformance, FailedRun, GoldenFile};
+use highwater_ticks::golden::{Conformance, FailedRun, GoldenFile};
 use indicatif::ProgressBar;
 use serde_json::{Value, json};
 use std::path::{Path, PathBuf};

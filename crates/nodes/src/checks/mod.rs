@@ -43,7 +43,7 @@ use highwater_invariants::{
     Event, Evidence, Findings, Ledger, Names, PropertyId, Renaming, Selection, Stamped, Violation,
     clone_in_place,
 };
-use highwater_sim::losses;
+use highwater_ticks::losses;
 use linearizability::Linearizability;
 use log_watch::LogWatch;
 use own::{COMMITTED_VALUES, LINEARIZABLE};

@@ -6,7 +6,7 @@ use crate::world::tell;
 use crate::world::timers::Timers;
 use crate::{Answer, Fault, Id, MessageName, Request, Step};
 use highwater_engine::panel::Story;
-use highwater_engine::sim::MessageId;
+use highwater_ticks::kernel::MessageId;
 use smallvec::SmallVec;
 use std::io;
 

@@ -9,7 +9,7 @@ use crate::{Fault, Id, Step, step};
 use highwater_base::panics::caught;
 use highwater_engine::model::Kind;
 use highwater_engine::panel::Story;
-use highwater_engine::sim::MessageId;
+use highwater_ticks::kernel::MessageId;
 
 /// The most writes and syncs that succeed before a failing one, unless a step makes more.
 pub(crate) const SUCCESSES_MAX: u8 = 3;

@@ -9,10 +9,10 @@ use crate::world::{Simulator, World};
 use crate::{Answer, Id, MessageName, Request, Step};
 use highwater_base::debug_text;
 use highwater_engine::panel::{EventKind, Look, Story, Tone, event_kinds};
-use highwater_engine::sim::MessageId;
 use highwater_engine::vocabulary::NodeText;
 use highwater_engine::vocabulary::events::TIME;
-use highwater_sim::{CRASHES, RESTARTS};
+use highwater_ticks::kernel::MessageId;
+use highwater_ticks::{CRASHES, RESTARTS};
 use std::time::Duration;
 
 /// Number of fields that the report of a loss names.

@@ -1,10 +1,10 @@
 //! The simulator's network, used without its clock: a step decides which message arrives next.
 
 use crate::{Id, MessageName};
-use highwater_engine::sim::{
+use highwater_invariants::{NodeId, NodeSet, clone_in_place};
+use highwater_ticks::kernel::{
     Message, MessageId, Network, NetworkFault, Slot, Slots, Tick, Untraced,
 };
-use highwater_invariants::{NodeId, NodeSet, clone_in_place};
 use std::fmt;
 
 /// The messages in flight, in the order in which they were sent, and the cut links.

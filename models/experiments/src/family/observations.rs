@@ -5,7 +5,7 @@ use crate::family::golden_model::picture;
 use crate::family::protocol::{Protocol, Setup, Variant};
 use highwater_base::sort;
 use highwater_render::Picture;
-use highwater_sim::{Cluster, Fault, ack_level, read_level};
+use highwater_ticks::{Cluster, Fault, ack_level, read_level};
 use serde_json::{Value, json};
 
 /// Time limit for recovery after the last fault, in ticks.

@@ -4,7 +4,7 @@ use crate::family::generate::{Ask, LEVELS, Trouble, draw};
 use crate::family::observations::{Contender, Seen};
 use crate::family::protocol::Setup;
 use highwater_base::dice::Dice;
-use highwater_sim::read_level;
+use highwater_ticks::read_level;
 use rayon::prelude::*;
 use serde_json::{Value, json};
 

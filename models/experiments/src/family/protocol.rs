@@ -2,11 +2,11 @@
 
 use crate::family::running::{Running, start};
 use highwater_async_primary::{AsyncPrimaryState, GoldenAsyncPrimary};
-use highwater_engine::sim::Untraced;
 use highwater_invariants::AckLevel;
 use highwater_isr::{self as isr, GoldenGroup, GroupBuilder};
 use highwater_raft::{GoldenRaft, RaftGroup};
-use highwater_sim::{Cluster, Group, GroupCluster, Trace, Variant as Rulebook};
+use highwater_ticks::kernel::Untraced;
+use highwater_ticks::{Cluster, Group, GroupCluster, Trace, Variant as Rulebook};
 use highwater_wal::{GoldenWal, WalGroup};
 use serde_json::{Value, json};
 use std::fmt;

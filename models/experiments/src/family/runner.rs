@@ -9,7 +9,7 @@ use crate::family::report::Report;
 use highwater_base::text::table;
 use highwater_cli::lab::{interrupt, width};
 use highwater_render::Picture;
-use highwater_sim::read_level;
+use highwater_ticks::read_level;
 use serde_json::{Map, Value, json};
 use std::ops::RangeInclusive;
 

@@ -1,15 +1,15 @@
 //! A cluster of any protocol that takes the operations of golden runs.
 
-use highwater_golden::{Golden, Reference};
+use highwater_ticks::golden::{Golden, Reference};
 use serde_json::{Value, json};
 use std::fmt::Debug;
 
 /// A run of any protocol that can be copied.
-pub(super) trait Running: highwater_golden::Running + Debug + Send + Sync {
+pub(super) trait Running: highwater_ticks::golden::Running + Debug + Send + Sync {
     fn copy(&self) -> Box<dyn Running>;
 }
 
-impl<R: highwater_golden::Running + Clone + Debug + Send + Sync + 'static> Running for R {
+impl<R: highwater_ticks::golden::Running + Clone + Debug + Send + Sync + 'static> Running for R {
     fn copy(&self) -> Box<dyn Running> {
         Box::new(self.clone())
     }

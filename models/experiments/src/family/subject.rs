@@ -5,7 +5,7 @@ use crate::family::protocol::{Protocol, Setup};
 use crate::family::running::Running;
 use highwater_invariants::AckLevel;
 use highwater_render::Picture;
-use highwater_sim::ack_level;
+use highwater_ticks::ack_level;
 use serde_json::{Value, json};
 
 /// A cluster under experiment.

@@ -5,7 +5,7 @@ use crate::operation::OperationKind;
 use crate::{Operation, Rules, Settings};
 use arbitrary::{Arbitrary, Result, Unstructured};
 use highwater_invariants::{KeyId, MAX_NODES, NodeId, ValueId};
-use highwater_sim::Variant;
+use highwater_ticks::Variant;
 
 /// A number from `first` to `last`. Three in four are among the four smallest, which produce most edge cases.
 fn small(bytes: &mut Unstructured<'_>, first: u8, last: u8) -> Result<u8> {

@@ -27,7 +27,7 @@ use crate::{Guard, Hw, IsrModel, Operation, Reads, Rules, Settings};
 use highwater_engine::model::Operation as _;
 use highwater_engine::run::Scenario;
 use highwater_invariants::{AckLevel, KeyId, MAX_NODES, NodeId, ReadLevel, ValueId};
-use highwater_sim::{Variant, number_of};
+use highwater_ticks::{Variant, number_of};
 
 /// First byte of an input, unless it disables a later guard.
 pub const FUZZ_INPUT_VERSION: u8 = 1;

@@ -9,7 +9,7 @@ use crate::{
 use highwater_invariants::{
     AckLevel, Entry, Event, KeyId, NodeId, Offset, ReadLevel, ValueId, View,
 };
-use highwater_sim::ReadAnswer;
+use highwater_ticks::ReadAnswer;
 
 /// The state of a write directly after its submission.
 #[derive(Clone, Copy, Debug)]

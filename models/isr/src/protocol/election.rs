@@ -118,8 +118,8 @@ impl Partition {
 mod tests {
     use super::*;
     use crate::Settings;
-    use highwater_engine::sim::Untraced;
     use highwater_invariants::{Entry, KeyId, LeaderEpoch, Table, ValueId};
+    use highwater_ticks::kernel::Untraced;
 
     /// Every refresh applies committed entries, and no operation advances the high watermark or a follower's log
     /// without a refresh. So the test builds a candidate with unapplied entries by hand, to check that elections do not

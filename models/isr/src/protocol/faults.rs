@@ -4,8 +4,8 @@
 use crate::error::Granted;
 use crate::protocol::payload::{Content, Payload};
 use crate::{Branch, Guard, IsrError, IsrEvent, Partition, Recorder};
-use highwater_engine::sim::NetworkFault;
 use highwater_invariants::{Event, NodeId, View};
+use highwater_ticks::kernel::NetworkFault;
 
 impl Partition {
     /// Marks a follower slow (no entries are sent to it, and it cannot join the ISR), or removes the mark and catches

@@ -20,7 +20,7 @@
 
 use crate::protocol::knowledge::{Hw, Reads};
 use highwater_invariants::InvariantId;
-use highwater_sim::{Variant, rules};
+use highwater_ticks::{Variant, rules};
 use std::fmt;
 
 /// Declares [`Guard`]. Unit tests have one more, which does not fit into version 1 of fuzz inputs.
@@ -108,7 +108,7 @@ guards! {
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Rules {
     /// The guards of a variant, without disabled ones.
-    pub guards: highwater_sim::Rules<Guard>,
+    pub guards: highwater_ticks::Rules<Guard>,
     /// How nodes learn the high watermark.
     pub hw: Hw,
     /// When a leader answers an authoritative read.
@@ -118,7 +118,7 @@ pub struct Rules {
 impl Rules {
     /// The rules of a variant, with all its guards.
     pub const fn of(variant: Variant) -> Self {
-        Self { guards: highwater_sim::Rules::of(variant), hw: Hw::Shared, reads: Reads::Settled }
+        Self { guards: highwater_ticks::Rules::of(variant), hw: Hw::Shared, reads: Reads::Settled }
     }
 
     /// Disables a guard.
@@ -132,7 +132,7 @@ impl Rules {
     /// # Errors
     /// Names the unknown variant or guard.
     pub fn from_name(name: &str) -> Result<Self, String> {
-        let guards = highwater_sim::Rules::from_name(name)?;
+        let guards = highwater_ticks::Rules::from_name(name)?;
         Ok(Self { guards, ..Self::default() })
     }
 }

@@ -8,12 +8,12 @@ use crate::protocol::payload::{Payload, Snapshot};
 use crate::protocol::pending::PendingWrites;
 use crate::protocol::state::{Controller, Replica};
 use crate::{Branch, CatchUpMode, Guard, IsrError, IsrEvent, Recorder, Settings};
-use highwater_engine::sim::{Network, Slots, Tick};
 use highwater_invariants::{
     Entry, Event, LeaderEpoch, MAX_NODES, NodeId, NodeSet, Offset, Settled, Stamped, Table, View,
     clone_in_place,
 };
-use highwater_sim::state;
+use highwater_ticks::kernel::{Network, Slots, Tick};
+use highwater_ticks::state;
 
 state! {
     /// A replicated partition (PROTOCOL.md section 3). Callers with names and byte strings use [`crate::IsrGroup`].

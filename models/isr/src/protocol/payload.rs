@@ -1,8 +1,8 @@
 //! The content of replication messages.
 
-use highwater_engine::sim::{Slot, Slots};
 use highwater_invariants::{Entry, LeaderEpoch, Log, NodeId, Offset, Table, clone_in_place};
-use highwater_sim::{Carried, TraceNames, object};
+use highwater_ticks::kernel::{Slot, Slots};
+use highwater_ticks::{Carried, TraceNames, object};
 use serde_json::Value;
 
 /// A message's content as the network carries it: small and `Copy`. A [`Snapshot`] is stored beside the network.

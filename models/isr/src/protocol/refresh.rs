@@ -189,9 +189,9 @@ mod tests {
     use crate::{Generator, Operation, Rules, Settings, Trace};
     use highwater_engine::run::Scenario;
     use highwater_engine::search::Source;
-    use highwater_engine::sim::Untraced;
     use highwater_invariants::AckLevel;
-    use highwater_sim::Variant;
+    use highwater_ticks::Variant;
+    use highwater_ticks::kernel::Untraced;
 
     /// A crash removes its node from the ISR at once, so no sequence of operations leaves a dead member. Only a
     /// constructed state shows that a refresh removes it too, without an event.

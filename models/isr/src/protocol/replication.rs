@@ -4,9 +4,9 @@ use crate::error::Granted;
 use crate::protocol::payload::{Content, Payload};
 use crate::protocol::state::Replica;
 use crate::{Branch, CatchUpMode, Guard, IsrEvent, Partition, Recorder, RejectReason};
-use highwater_engine::sim::{Arrival, Message, Slot};
 use highwater_invariants::vocabulary::protocol::Step;
 use highwater_invariants::{Entry, Event, LeaderEpoch, NodeId, NodeSet, Offset, Packet, View};
+use highwater_ticks::kernel::{Arrival, Message, Slot};
 
 impl Partition {
     /// Sends one entry to a follower, unless it is marked slow.
@@ -216,8 +216,8 @@ mod tests {
     use super::*;
     use crate::protocol::payload::Snapshot;
     use crate::{IsrError, Settings};
-    use highwater_engine::sim::Untraced;
     use highwater_invariants::{KeyId, Table, ValueId};
+    use highwater_ticks::kernel::Untraced;
 
     const NODE_1: NodeId = NodeId::new(0);
     const NODE_2: NodeId = NodeId::new(1);

@@ -5,7 +5,7 @@
 use highwater_invariants::{
     Entry, LeaderEpoch, Log, NodeId, NodeSet, Offset, Table, clone_in_place, first_difference,
 };
-use highwater_sim::state;
+use highwater_ticks::state;
 use serde::Serialize;
 
 state! {

@@ -9,7 +9,7 @@ use highwater_invariants::distributed::{Read, weak_reads};
 use highwater_invariants::{
     AckLevel, Entry, Event, Evidence, KeyId, NodeId, Offset, ReadLevel, ValueId, View, WriteId,
 };
-use highwater_sim::read_level_named;
+use highwater_ticks::read_level_named;
 
 /// A write of a client.
 #[derive(Clone, Copy, Debug)]

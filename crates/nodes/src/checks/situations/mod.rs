@@ -18,10 +18,10 @@ use crate::{Fault, Id, Step, step};
 use commands::Commands;
 use highwater_engine::collections::Set;
 use highwater_engine::model::Operation;
-use highwater_engine::sim::MessageId;
 use highwater_engine::vocabulary::Claim;
 use highwater_invariants::distributed::Sighting;
 use highwater_invariants::{LeaderEpoch, MAX_NODES, View};
+use highwater_ticks::kernel::MessageId;
 use std::mem::take;
 use table::{LATE_TRUNCATION, REPORTED_FAULTS, Situation};
 

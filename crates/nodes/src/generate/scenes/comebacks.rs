@@ -10,7 +10,7 @@ use crate::generate::summary::Summaries;
 use crate::world::World;
 use crate::{Id, step};
 use highwater_engine::collections::Set;
-use highwater_engine::sim::MessageId;
+use highwater_ticks::kernel::MessageId;
 
 /// Number of scenes after which an election is given up.
 const ATTEMPTS_MAX: u32 = 24;

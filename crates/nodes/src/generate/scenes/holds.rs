@@ -3,7 +3,7 @@
 use crate::Id;
 use crate::world::{InFlight, Wire};
 use highwater_base::dice::Dice;
-use highwater_engine::sim::MessageId;
+use highwater_ticks::kernel::MessageId;
 
 /// The messages on one link: those of one kind, or all if `kind` is `None`.
 #[derive(Clone, Copy, PartialEq, Eq)]

@@ -8,8 +8,8 @@ use crate::generate::summary::Summaries;
 use crate::world::World;
 use crate::{Id, step};
 use highwater_engine::collections::Set;
-use highwater_engine::sim::MessageId;
 use highwater_invariants::NodeSet;
+use highwater_ticks::kernel::MessageId;
 
 impl Scenes<'_> {
     /// Draws the next scene of an incident.

@@ -9,7 +9,7 @@ use crate::generate::rng::{pick, weighted};
 use crate::generate::summary::Summaries;
 use crate::world::{InFlight, World};
 use crate::{Id, step};
-use highwater_engine::sim::MessageId;
+use highwater_ticks::kernel::MessageId;
 
 /// Enough steps for the side to deliver its messages.
 pub(super) const TALK: Move = Move::Talk(40);

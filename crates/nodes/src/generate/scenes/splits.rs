@@ -8,7 +8,7 @@ use crate::generate::summary::Summaries;
 use crate::step;
 use crate::world::World;
 use highwater_engine::model::Kind;
-use highwater_engine::sim::MessageId;
+use highwater_ticks::kernel::MessageId;
 use smallvec::SmallVec;
 
 /// Number of steps after which a side stops waiting for a new leader.

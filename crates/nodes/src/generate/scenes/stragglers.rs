@@ -14,7 +14,7 @@ use crate::generate::summary::{NodeSummary, Summaries};
 use crate::world::{InFlight, Wire, World};
 use crate::{Id, Step, step};
 use highwater_engine::model::Kind;
-use highwater_engine::sim::MessageId;
+use highwater_ticks::kernel::MessageId;
 use smallvec::SmallVec;
 
 /// The steps that a forced election may take, and those that a run keeps for its last one.

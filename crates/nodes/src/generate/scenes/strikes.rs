@@ -6,7 +6,7 @@ use crate::generate::summary::{NodeSummary, Summaries};
 use crate::world::World;
 use crate::{Fault, Id, Step, step};
 use highwater_base::dice::Dice;
-use highwater_engine::sim::MessageId;
+use highwater_ticks::kernel::MessageId;
 
 pub(super) struct Strikes {
     /// From this step on, a strike loses the step's messages instead of restarting its node. Nothing repairs that

@@ -5,7 +5,7 @@ use crate::progress::plan::{Latency, Spread};
 use crate::world::InFlight;
 use highwater_base::dice::Dice;
 use highwater_engine::collections::Set;
-use highwater_engine::sim::MessageId;
+use highwater_ticks::kernel::MessageId;
 use std::collections::BTreeMap;
 
 /// The ticks of a message from or to a slow node. Less than two timeouts would accuse correct protocols, since a check

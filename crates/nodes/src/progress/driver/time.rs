@@ -7,7 +7,7 @@ use crate::world::setup::Setup;
 use crate::world::{InFlight, TICK, Timer, World};
 use crate::{Fault, Id, Step};
 use highwater_engine::collections::Set;
-use highwater_engine::sim::MessageId;
+use highwater_ticks::kernel::MessageId;
 
 /// Number of times that a timer of 0 ticks fires in one tick. It may stand for a sync, which would otherwise limit a node
 /// to one sync in a tick. But it may also set itself again forever.

@@ -7,7 +7,7 @@ use crate::world::setup::Setup;
 use crate::world::{Effects, Simulator, World};
 use crate::{Answer, Id, Request, Step};
 use highwater_engine::model::{Operation, Outcome};
-use highwater_engine::sim::MessageId;
+use highwater_ticks::kernel::MessageId;
 use std::ops::Range;
 
 pub(super) struct Journal<'s> {

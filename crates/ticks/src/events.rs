@@ -2,7 +2,7 @@
 //! reference simulator.
 
 use crate::TraceNames;
-use highwater_engine::sim::{DropReason, KernelEvent, MessageId};
+use crate::kernel::{DropReason, KernelEvent, MessageId};
 use highwater_invariants::NodeId;
 use serde_json::{Value, json};
 

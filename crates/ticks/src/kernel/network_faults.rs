@@ -1,10 +1,10 @@
 //! Network faults besides partitions: of single messages in flight, and of one direction of a link. They occur only on
 //! request.
 
-use crate::sim::scheduler::Due;
-use crate::sim::trace::{DropReason, KernelEvent, KernelTrace};
-use crate::sim::{Message, Network};
-use highwater_types::{NodeId, NodeSet};
+use crate::kernel::scheduler::Due;
+use crate::kernel::trace::{DropReason, KernelEvent, KernelTrace};
+use crate::kernel::{Message, Network};
+use highwater_invariants::{NodeId, NodeSet};
 
 /// A fault of one message, or of one direction of a link. A message is identified by its index in the order of arrival,
 /// from 0.
@@ -153,7 +153,7 @@ impl<P: Copy> Network<P> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::sim::{Arrival, Untraced};
+    use crate::kernel::{Arrival, Untraced};
 
     /// A network with the messages `a`, `b`, `c` sent at ticks 0, 0, 1, each taking 2 ticks.
     fn network() -> Network<char> {

@@ -1,7 +1,7 @@
 //! Replays a golden run with a model that imitates the reference.
 
 use super::compare::{Difference, first_difference};
-use super::golden::Golden;
+use super::file::Golden;
 use highwater_engine::model::BadOperation;
 use highwater_engine::panel::Story;
 use serde::de::DeserializeOwned;

@@ -1,9 +1,9 @@
 //! The common parts of simulated groups: nodes that are up or down, their network, and recorded events.
 
+use crate::kernel::{Arrival, Message, Network, NetworkFault, Tick};
 use crate::{Granted, HasFields, Refusal, Trace, draw_links};
 use highwater_engine::model::Outcome;
 use highwater_engine::panel::{Actor, Look, Looks, Panel};
-use highwater_engine::sim::{Arrival, Message, Network, NetworkFault, Tick};
 use highwater_invariants::{NodeId, NodeSet};
 use smallvec::SmallVec;
 use std::ops::{Deref, Index, IndexMut};

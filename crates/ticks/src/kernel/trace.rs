@@ -1,7 +1,7 @@
 //! Events of the simulation. The listener is a type parameter, so a run without one has no overhead.
 
-use crate::sim::{MessageId, Tick};
-use highwater_types::NodeId;
+use crate::kernel::{MessageId, Tick};
+use highwater_invariants::NodeId;
 
 /// Why a message never reached its destination.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]

@@ -1,8 +1,8 @@
 //! Applies the operations of golden runs to any cluster.
 
+use crate::golden::Fields;
 use crate::{Bytes, Cluster, Fault, Served, ack_level_named, read_level_named};
 use highwater_engine::model::BadOperation;
-use highwater_golden::Fields;
 use highwater_invariants::{AckLevel, ReadLevel};
 use serde::{Deserialize, Deserializer};
 use serde_json::{Value, json};
@@ -70,7 +70,7 @@ fn common(
 
 /// Reads a number of a golden run's configuration. Negative numbers become 0, which every configuration refuses too.
 pub fn number<'de, D: Deserializer<'de>>(deserializer: D) -> Result<u64, D::Error> {
-    i64::deserialize(deserializer).map(highwater_golden::number)
+    i64::deserialize(deserializer).map(crate::golden::number)
 }
 
 impl Served {

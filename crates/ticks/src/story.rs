@@ -1,7 +1,7 @@
 //! Kernel events in words.
 
+use crate::kernel::{DropReason, KernelEvent, Network};
 use highwater_engine::panel::{EventKind, Look, Mark, Panel, Story, Tone, event_kinds};
-use highwater_engine::sim::{DropReason, KernelEvent, Network};
 use highwater_invariants::{NodeId, NodeSet};
 
 /// Events that are shown merged with the same node's next event: here, a message's arrival is merged with its effect.

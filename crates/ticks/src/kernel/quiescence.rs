@@ -1,6 +1,6 @@
 //! Decides whether a simulated system has become idle for good.
 
-use highwater_types::Settled;
+use highwater_invariants::Settled;
 
 /// Observes a system without new operations, before each tick. It must become idle within a bound.
 ///

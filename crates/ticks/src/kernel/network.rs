@@ -1,8 +1,8 @@
 //! A network with a clock: numbered messages, a fixed delay, links that can be cut.
 
-use crate::sim::trace::{DropReason, KernelEvent, KernelTrace};
-use crate::sim::{Message, MessageId, Scheduler, Tick};
-use highwater_types::{MAX_NODE_IDS, NodeId, NodeSet, clone_in_place};
+use crate::kernel::trace::{DropReason, KernelEvent, KernelTrace};
+use crate::kernel::{Message, MessageId, Scheduler, Tick};
+use highwater_invariants::{MAX_NODE_IDS, NodeId, NodeSet, clone_in_place};
 
 /// The fate of a message that is due.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

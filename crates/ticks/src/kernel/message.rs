@@ -1,6 +1,6 @@
 //! Messages between nodes.
 
-use highwater_types::NodeId;
+use highwater_invariants::NodeId;
 
 /// The number of a message, from 0.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Debug)]

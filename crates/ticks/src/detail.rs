@@ -1,8 +1,8 @@
 //! Fields of events, as JSON and in words.
 
+use crate::kernel::{MessageId, Tick};
 use crate::{TraceNames, ack_level, read_level};
 use highwater_engine::panel;
-use highwater_engine::sim::{MessageId, Tick};
 use highwater_invariants::{
     AckLevel, Entry, KeyId, LeaderEpoch, NodeId, NodeSet, Offset, ReadLevel, Table, ValueId,
 };

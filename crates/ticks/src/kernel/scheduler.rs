@@ -1,7 +1,7 @@
 //! A queue of events, ordered by when they are due and then by when they were scheduled.
 
-use crate::sim::Tick;
-use highwater_types::clone_in_place;
+use crate::kernel::Tick;
+use highwater_invariants::clone_in_place;
 
 /// An event with its due time and its place in the order of insertion.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

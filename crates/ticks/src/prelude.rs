@@ -1,5 +1,6 @@
 //! Everything needed to write a simulated protocol: `use crate::prelude::*;`.
 
+pub use crate::kernel::{Arrival, Message, MessageId, Network, NetworkFault, Slot, Slots, Tick};
 pub use crate::{
     ByName, ByNumber, CRASHES, Carried, ClusterNames, DELIVERY, Detail, EntryId, Fault, FaultKind,
     Field, FieldVisitor, GoldenCluster, Granted, Group, GroupCluster, HasFields, History, Hosts,
@@ -18,9 +19,6 @@ pub use highwater_engine::operations;
 pub use highwater_engine::panel::{Legend, LogEntry, Look, Looks, Mark, Panel, Story, Tone};
 pub use highwater_engine::property::{Properties, Property, always};
 pub use highwater_engine::search::{Profile, SequenceOptions, Sequences, Source};
-pub use highwater_engine::sim::{
-    Arrival, Message, MessageId, Network, NetworkFault, Slot, Slots, Tick,
-};
 pub use highwater_invariants::{
     AckLevel, Canonical, Entry, KeyId, LeaderEpoch, Log, MAX_NODE_IDS, MAX_NODES, NodeId, NodeSet,
     Offset, ReadLevel, Renaming, Sink, Table, ValueId, WriteId, clone_in_place,

@@ -1,6 +1,6 @@
 //! Storage for content that is too large for a message.
 
-use highwater_types::clone_in_place;
+use highwater_invariants::clone_in_place;
 
 /// The index of a message's content in [`Slots`].
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

@@ -1,12 +1,12 @@
 //! A common interface to simulated groups, with names and byte strings instead of ids, and the replay of golden runs.
 
+use crate::golden::{Golden, NotStarted, Reference};
 use crate::{
     Carried, Cluster, ClusterNames, Fault, FaultKind, Granted, Hosts, Refusal, Served, Told, Trace,
     Variant, Written, ack_level, apply_golden,
 };
 use highwater_engine::model::BadOperation;
 use highwater_engine::panel::Story;
-use highwater_golden::{Golden, NotStarted, Reference};
 use highwater_invariants::{AckLevel, KeyId, NodeId, Offset, ReadLevel, ValueId};
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};

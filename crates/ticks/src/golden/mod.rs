@@ -4,17 +4,17 @@
 
 mod compare;
 mod fields;
-mod golden;
+mod file;
 mod replay;
 
 pub use compare::Difference;
 pub use fields::Fields;
-pub use golden::{Golden, GoldenFile, Step};
+pub use file::{Golden, GoldenFile, Step};
 #[doc(hidden)]
 pub use replay::Running;
 pub use replay::{NotStarted, Reference, number};
 
-use crate::replay::replay;
+use crate::golden::replay::replay;
 use highwater_base::parallel;
 use highwater_engine::scenario::ScenarioError;
 use std::path::{Path, PathBuf};

@@ -2,9 +2,9 @@
 
 use crate::TraceNames;
 use crate::events::{kernel_details, kernel_kind};
+use crate::kernel::{KernelEvent, KernelTrace, Tick};
 use crate::story::tell_kernel;
 use highwater_engine::panel::{Record, Story};
-use highwater_engine::sim::{KernelEvent, KernelTrace, Tick};
 use highwater_invariants::NodeId;
 use serde_json::{Value, json};
 
