@@ -22,9 +22,9 @@ fn main() -> ExitCode {
         .register(highwater_isr_distributed::registration())
         .register_all(highwater_kafka::registrations())
         .register_all([
-            highwater_async_primary::registration().into_any(),
-            highwater_wal::registration().into_any(),
-            highwater_raft::registration().into_any(),
+            highwater_others::async_primary::registration().into_any(),
+            highwater_others::wal::registration().into_any(),
+            highwater_others::raft::registration().into_any(),
         ])
         .counterexamples(include!(concat!(env!("OUT_DIR"), "/counterexamples.rs")))
         .system(KAFKA)

@@ -38,19 +38,19 @@ pub mod kafka {
 
 /// A primary with asynchronous replicas.
 pub mod async_primary {
-    pub use highwater_async_primary::{
+    pub use highwater_others::async_primary::{
         AsyncPrimaryCluster, AsyncPrimaryConfiguration, AsyncPrimaryModel,
     };
 }
 
 /// Log shipping, with standbys that may be synchronous.
 pub mod wal {
-    pub use highwater_wal::{WalCluster, WalConfiguration, WalModel};
+    pub use highwater_others::wal::{WalCluster, WalConfiguration, WalModel};
 }
 
 /// Raft.
 pub mod raft {
-    pub use highwater_raft::{RaftCluster, RaftConfiguration, RaftModel};
+    pub use highwater_others::raft::{RaftCluster, RaftConfiguration, RaftModel};
 }
 
 /// The requests by which you drive a cluster of [`async_primary`], [`wal`] or [`raft`] by hand.

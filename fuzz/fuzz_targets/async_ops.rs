@@ -3,9 +3,9 @@
 
 #![no_main]
 
-use highwater_async_primary::{AsyncPrimaryModel, registration};
 use highwater_fuzz::{protocol_target, run_model};
 use highwater_fuzzing::variant;
+use highwater_others::async_primary::{AsyncPrimaryModel, registration};
 use std::sync::LazyLock;
 
 static MODEL: LazyLock<AsyncPrimaryModel> = LazyLock::new(|| *variant(registration().strict()));

@@ -4,7 +4,7 @@
 
 use highwater_fuzz::{protocol_target, run_model};
 use highwater_fuzzing::variant;
-use highwater_raft::{RaftModel, registration};
+use highwater_others::raft::{RaftModel, registration};
 use std::sync::LazyLock;
 
 static MODEL: LazyLock<RaftModel> = LazyLock::new(|| *variant(registration().strict()));

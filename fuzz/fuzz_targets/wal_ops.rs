@@ -4,7 +4,7 @@
 
 use highwater_fuzz::{protocol_target, run_model};
 use highwater_fuzzing::variant;
-use highwater_wal::{WalModel, registration};
+use highwater_others::wal::{WalModel, registration};
 use std::sync::LazyLock;
 
 static MODEL: LazyLock<WalModel> = LazyLock::new(|| *variant(registration().strict()));

@@ -7,8 +7,8 @@ use crate::support::page::Ends::{self, Elsewhere, Slow, With};
 use highwater::isr::IsrModel;
 use highwater::kraft::{KraftModel, Preset};
 use highwater::model::{Model, Rule};
-use highwater_raft::RaftRule;
-use highwater_wal::WalRule;
+use highwater_others::raft::RaftRule;
+use highwater_others::wal::WalRule;
 use serde_json::Value;
 
 const PROTOCOLS: &str = "docs/reference/protocols.md";

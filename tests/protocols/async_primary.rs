@@ -7,13 +7,13 @@ use highwater::async_primary::{AsyncPrimaryCluster, AsyncPrimaryConfiguration, A
 use highwater::cluster::Cluster;
 use highwater::invariants::{AckLevel, NodeId, ReadLevel, Renaming, Selection};
 use highwater::model::{Checked, Model, Outcome, Words};
-use highwater_async_primary::{
-    AsyncPrimaryAnswer as Answer, AsyncPrimaryOperation, AsyncPrimarySettings, GoldenAsyncPrimary,
-    Guard, Rules, Variant,
-};
 use highwater_base::test_size::sized;
 use highwater_engine::search::{Source, Walk};
 use highwater_invariants::Findings;
+use highwater_others::async_primary::{
+    AsyncPrimaryAnswer as Answer, AsyncPrimaryOperation, AsyncPrimarySettings, GoldenAsyncPrimary,
+    Guard, Rules, Variant,
+};
 use predicates::str::contains;
 use std::collections::HashMap;
 

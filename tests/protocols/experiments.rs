@@ -3,12 +3,12 @@
 use crate::support::command::{Printed, run};
 use highwater::invariants::AckLevel;
 use highwater::strategy;
-use highwater_async_primary as async_primary;
 use highwater_experiments::family::{
     Contender, EXPERIMENTS, PROTOCOLS, Protocol, first_disagreement,
 };
-use highwater_raft as raft;
-use highwater_wal as wal;
+use highwater_others::async_primary;
+use highwater_others::raft;
+use highwater_others::wal;
 use serde_json::{Value, json};
 
 /// The observations of an experiment, trial by trial.

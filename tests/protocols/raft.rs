@@ -5,7 +5,7 @@ use crate::support::golden::assert_all_pass;
 use highwater::cluster::Cluster;
 use highwater::invariants::{AckLevel, ReadLevel};
 use highwater::raft::{RaftCluster, RaftConfiguration};
-use highwater_raft::GoldenRaft;
+use highwater_others::raft::GoldenRaft;
 
 #[test]
 fn all_150_golden_runs_pass() {

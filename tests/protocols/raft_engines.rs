@@ -11,8 +11,8 @@ use highwater_engine::explore::{Bounds, Exploration, Extent};
 use highwater_engine::model::without;
 use highwater_engine::scenario::property_named;
 use highwater_engine::search::{SequenceOptions, Sequences};
-use highwater_raft as raft;
-use highwater_raft::{RaftSettings, RaftState, RaftVariant, Rules};
+use highwater_others::raft;
+use highwater_others::raft::{RaftSettings, RaftState, RaftVariant, Rules};
 use predicates::str::contains;
 use std::collections::HashMap;
 

@@ -5,8 +5,8 @@ use highwater::cluster::{Cluster, Served};
 use highwater::invariants::{AckLevel, KeyId, NodeId, Offset, ReadLevel};
 use highwater::model::{Model, Outcome};
 use highwater::wal::{WalCluster, WalConfiguration, WalModel};
+use highwater_others::wal::{GoldenWal, WalAck, WalAnswer, WalOperation, WalSyncMode, WalWritten};
 use highwater_ticks::golden::GoldenFile;
-use highwater_wal::{GoldenWal, WalAck, WalAnswer, WalOperation, WalSyncMode, WalWritten};
 use std::io::Write;
 
 #[test]

@@ -6,7 +6,7 @@ use crate::support::identity::identity;
 use highwater::model::{Model, Outcome};
 use highwater::wal::WalModel;
 use highwater_base::test_size::sized;
-use highwater_wal::{Offers, WalGroup, WalVariant};
+use highwater_others::wal::{Offers, WalGroup, WalVariant};
 use predicates::prelude::PredicateBooleanExt;
 use predicates::str::contains;
 use std::collections::HashMap;

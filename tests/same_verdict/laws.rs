@@ -9,8 +9,8 @@ use highwater::raft::RaftModel;
 use highwater_base::dice::{Dice, seeds};
 use highwater_base::test_size::sized;
 use highwater_engine::search::{SequenceOptions, Sequences, Source};
-use highwater_raft as raft;
-use highwater_raft::{RaftSettings, RaftVariant};
+use highwater_others::raft;
+use highwater_others::raft::{RaftSettings, RaftVariant};
 use highwater_trace::{ByPictures, record};
 use serde_json::{Value as Json, json};
 

@@ -1,13 +1,13 @@
 //! The protocols of the family, with their names for common concepts.
 
 use crate::family::running::{Running, start};
-use highwater_async_primary::{AsyncPrimaryState, GoldenAsyncPrimary};
 use highwater_invariants::AckLevel;
 use highwater_isr::{self as isr, GoldenGroup, GroupBuilder};
-use highwater_raft::{GoldenRaft, RaftGroup};
+use highwater_others::async_primary::{AsyncPrimaryState, GoldenAsyncPrimary};
+use highwater_others::raft::{GoldenRaft, RaftGroup};
+use highwater_others::wal::{GoldenWal, WalGroup};
 use highwater_ticks::kernel::Untraced;
 use highwater_ticks::{Cluster, Group, GroupCluster, Trace, Variant as Rulebook};
-use highwater_wal::{GoldenWal, WalGroup};
 use serde_json::{Value, json};
 use std::fmt;
 
