@@ -8,6 +8,7 @@ use highwater::isr::{IsrModel, Operation, Partition, Rules, Settings, Variant};
 use highwater::model::{Checked, Identity, Model, Outcome, Words};
 use highwater::panel::Story;
 use highwater::run::Scenario;
+use highwater_engine::model::LaterPhase;
 use highwater_engine::search::Source;
 use highwater_invariants::{Checker, Findings, GENERAL, Table};
 use highwater_isr::Offers;
@@ -122,7 +123,7 @@ const LONG: usize = 100;
 fn comes_to_rest(state: &mut Partition) -> bool {
     let (model, mut findings) = (model_of(state), Findings::default());
     let mut checker = model.watch(state, Selection::only(InvariantId::Quiescence), &mut findings);
-    model.settle(state, &mut checker, &mut findings);
+    model.settle(state, &mut checker, &mut findings, &mut LaterPhase::default());
     for _ in 0..LONG {
         model.apply_watched(state, &Operation::Tick, &mut checker, &mut findings);
     }
@@ -276,10 +277,12 @@ fn recording_does_not_change_a_run() {
         }
         let (mut checker, mut findings) =
             (Checker::new(Selection::NONE, &plain), Findings::default());
-        let settled = model.settle(&mut plain, &mut checker, &mut findings);
+        let settled =
+            model.settle(&mut plain, &mut checker, &mut findings, &mut LaterPhase::default());
         assert_eq!(model.tell_settling(&mut told, &mut story), settled);
         assert_eq!(fingerprint(&told), fingerprint(&plain));
-        let recovered = model.recover(&mut plain, &mut checker, &mut findings);
+        let recovered =
+            model.recover(&mut plain, &mut checker, &mut findings, &mut LaterPhase::default());
         assert_eq!(model.tell_recovery(&mut told, &mut story), recovered);
         assert_eq!(fingerprint(&told), fingerprint(&plain));
         assert_ne!(story.take(), []);

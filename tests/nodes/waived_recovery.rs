@@ -217,7 +217,8 @@ fn replicas_need_all_values_but_not_the_latest_blank_entry() {
 
 #[test]
 fn clients_wait_for_a_long_timer_only_if_they_must() {
-    let steps = |timer| model(Quirk::ServesAfter(timer)).written_out_recovery_after(0, &[]).len();
+    let steps =
+        |timer| model(Quirk::ServesAfter(timer)).written_out_recovery_after(0, &[], None).len();
     assert!(5 * steps("tick") < steps("minute"), "{} against {}", steps("tick"), steps("minute"));
     assert_eq!(violated(model(Quirk::ServesAfter("minute")), &[]), CLEAN);
 }

@@ -3,7 +3,7 @@
 use crate::report::report;
 use crate::{Bug, Fuzzed, variant};
 use highwater_base::text::call_program;
-use highwater_engine::model::Checked;
+use highwater_engine::model::{Aftermath, Checked};
 use highwater_engine::run::{RunBuffers, Scenario, run_within};
 
 /// Runs bytes as a scenario. By default, each byte selects one of the operations that the model offers next.
@@ -38,7 +38,7 @@ pub fn fuzz_within<M: Checked>(
     scenario: Scenario<M>,
     buffers: &mut RunBuffers<M>,
 ) -> Result<Fuzzed, Bug> {
-    let verdict = run_within(&scenario, scenario.model.usual(), buffers);
+    let verdict = run_within(&scenario, scenario.model.usual(), Aftermath::Whole, buffers);
     if verdict.failures.is_empty() && verdict.halted.is_none() {
         return Ok(Fuzzed::Ran);
     }

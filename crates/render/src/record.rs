@@ -8,11 +8,11 @@ use crate::parts::{Event, NoticePicture, PICTURE_FORMAT, Picture, Step, Violatio
 use crate::state::{ActorState, Change, State};
 use highwater_base::text::{lasting, published};
 use highwater_base::{sort, stop};
-use highwater_engine::model::{Checked, Model, Outcome, Scope};
+use highwater_engine::model::{Aftermath, Checked, Model, Outcome, Scope};
 use highwater_engine::panel::{self, EventKind, Notice, Notices, Panel, Story};
 use highwater_engine::result::{self, Cause, Gap};
 use highwater_engine::run::{
-    self, Failure, NO_PANIC, Phase, Run, Verdict, aftermath, careful_if_it_panics, caught,
+    self, Failure, NO_PANIC, Phase, Run, Verdict, careful_if_it_panics, caught,
 };
 use highwater_engine::scenario::{Expectation, ScenarioFile};
 use highwater_engine::test_scope::{Method, Remarks};
@@ -32,27 +32,36 @@ impl Picture {
 
     /// The picture of a scenario, with the properties of `selection`.
     pub fn checking<M: Checked>(file: &ScenarioFile<M>, selection: Selection) -> Self {
-        Self::shown(file, selection, true)
+        Self::shown(file, selection, Some(Aftermath::Whole))
+    }
+
+    /// Like [`Picture::of`], but the run goes on only this far after a violation.
+    #[doc(hidden)]
+    pub fn with_aftermath<M: Checked>(file: &ScenarioFile<M>, aftermath: Aftermath) -> Self {
+        Self::shown(file, file.usual(), Some(aftermath))
     }
 
     /// The picture of an unfinished run, without the phases after its operations.
     pub fn so_far<M: Checked>(file: &ScenarioFile<M>, selection: Selection) -> Self {
-        Self::shown(file, selection, false)
+        Self::shown(file, selection, None)
     }
 
-    fn shown<M: Checked>(file: &ScenarioFile<M>, selection: Selection, has_ended: bool) -> Self {
-        let shown = Extent { has_ended, switch: None };
-        let draw = || {
+    fn shown<M: Checked>(
+        file: &ScenarioFile<M>,
+        selection: Selection,
+        later_phases: Option<Aftermath>,
+    ) -> Self {
+        let draw = |later_phases| {
+            let shown = Extent { later_phases, switch: None };
             let (picture, verdict) =
                 careful_if_it_panics(|is_careful| record(file, selection, &shown, is_careful));
             picture.explained(file, &verdict).with_story()
         };
         match file.expectation {
             // A program that fails in the recovery after its violation has shown that all the same.
-            Some(Expectation::Violated { property, .. }) => {
-                stop::fallible(draw).unwrap_or_else(|| aftermath::until(property, draw))
-            }
-            Some(Expectation::Clean) | None => draw(),
+            Some(Expectation::Violated { property, .. }) => stop::fallible(|| draw(later_phases))
+                .unwrap_or_else(|| draw(later_phases.map(|_| Aftermath::Until(property)))),
+            Some(Expectation::Clean) | None => draw(later_phases),
         }
     }
 
@@ -63,14 +72,14 @@ impl Picture {
         model: &M,
     ) -> Self {
         let switch = Some((from, model));
-        record(file, Selection::NONE, &Extent { has_ended: false, switch }, true).0
+        record(file, Selection::NONE, &Extent { later_phases: None, switch }, true).0
     }
 }
 
 /// Which part of a run is recorded, and under which rules.
 struct Extent<'m, M> {
-    /// Whether the run is complete, so that quiescence and recovery follow.
-    has_ended: bool,
+    /// How far quiescence and recovery go on after a violation; `None` for an unfinished run, which has neither.
+    later_phases: Option<Aftermath>,
     /// The first operation under another model's rules, and that model; `None` if the rules never change.
     switch: Option<(usize, &'m M)>,
 }
@@ -86,6 +95,8 @@ fn record<M: Checked>(
     let (mut model, mut is_inexact) = (first, false);
     let mut recorder = Recorder::default();
     let mut run = Run::of(scenario, selection);
+    let aftermath = shown.later_phases.unwrap_or_default();
+    run.set_aftermath(aftermath);
     run.watch_for_panics(is_careful);
     let mut traced = model.tell_start(scenario.start, &mut recorder.story);
     let beginning = Step { number: Some(0), words: "the beginning".into(), ..Step::default() };
@@ -121,7 +132,7 @@ fn record<M: Checked>(
         recorder.add(first, step, &run, Phase::Operations);
     }
     let phases = model.run_facts();
-    if phases.has_second_phase && shown.has_ended {
+    if phases.has_second_phase && shown.later_phases.is_some() {
         let [settling, recovery] = phases.phases;
         for (phase, words) in [(Phase::Quiescence, settling), (Phase::Recovery, recovery)] {
             if run.is_halted() {
@@ -132,7 +143,7 @@ fn record<M: Checked>(
             } else {
                 run.settle();
             }
-            if aftermath::has_ended(&run) {
+            if run.is_cut_short() {
                 // Its events would need the whole phase.
                 traced = None;
             }
@@ -153,8 +164,10 @@ fn record<M: Checked>(
     let remarks = model.remarks(run.ghost());
     let verdict = run.verdict();
     // Two equal messages can change places if they get exact names, so the run is checked again.
-    let exact = (is_inexact && shown.has_ended).then(|| scenario.resolved()).flatten();
-    let exact = exact.filter(|exact| run::run(exact, selection).failures == verdict.failures);
+    let exact = (is_inexact && shown.later_phases.is_some()).then(|| scenario.resolved()).flatten();
+    let exact = exact.filter(|exact| {
+        run::run_with_aftermath(exact, selection, aftermath).failures == verdict.failures
+    });
     let exact = exact.map(|scenario| ScenarioFile { scenario, ..file.clone() });
     (
         recorder.record(exact.as_ref().unwrap_or(file), &verdict, remarks).with_short_recovery(),

@@ -1,12 +1,10 @@
 //! Checks, liveness properties, notices and traces of the partition.
 
-use crate::Guard;
 use crate::branch::Branch;
-use crate::{IsrModel, Observed, Offers, Operation, Outcome, Partition};
+use crate::{Guard, IsrModel, Observed, Offers, Operation, Outcome, Partition};
 use highwater_engine::live::{Fairness, Liveness, Promise, eventually_always, leads_to, weakly};
 use highwater_engine::model;
-use highwater_engine::model::{Checked, Words};
-use highwater_engine::model::{Model, rules_off};
+use highwater_engine::model::{Checked, LaterPhase, Model, Words, rules_off};
 use highwater_engine::panel::{Notices, Story};
 use highwater_engine::test_scope::{Method, TestScope};
 use highwater_invariants::{
@@ -61,6 +59,7 @@ impl Checked for IsrModel {
         state: &mut Partition,
         checker: &mut Checker,
         findings: &mut Findings,
+        _phase: &mut LaterPhase<'_>,
     ) -> Option<&'static str> {
         state.settle(&mut Observed(&mut Watch { checker, findings }));
         state.limit()
@@ -71,6 +70,7 @@ impl Checked for IsrModel {
         state: &mut Partition,
         checker: &mut Checker,
         findings: &mut Findings,
+        _phase: &mut LaterPhase<'_>,
     ) -> Option<&'static str> {
         state.recover(&mut Observed(&mut Watch { checker, findings }));
         state.limit()

@@ -6,7 +6,7 @@ use crate::generate::{IGNORED, WithFixed};
 use crate::registration::{PROFILES, described, generator};
 use crate::{IsrModel, Operation, Outcome, Partition};
 use highwater_engine::model::{
-    self, BadOperation, BadParameter, Checked, Class, Model, Parameter, Rule, Words,
+    self, BadOperation, BadParameter, Checked, Class, LaterPhase, Model, Parameter, Rule, Words,
 };
 use highwater_engine::panel::{Legend, Notices, Panel, Story};
 use highwater_engine::property::{Listed, Property, PropertyGhost};
@@ -249,8 +249,9 @@ impl<P: IsrProperties> Checked for Extended<P> {
         state: &mut Partition,
         ghost: &mut Ghost<P>,
         findings: &mut Findings,
+        phase: &mut LaterPhase<'_>,
     ) -> Option<&'static str> {
-        self.isr.settle(state, &mut ghost.checker, findings)
+        self.isr.settle(state, &mut ghost.checker, findings, phase)
     }
 
     fn recover(
@@ -258,8 +259,9 @@ impl<P: IsrProperties> Checked for Extended<P> {
         state: &mut Partition,
         ghost: &mut Ghost<P>,
         findings: &mut Findings,
+        phase: &mut LaterPhase<'_>,
     ) -> Option<&'static str> {
-        self.isr.recover(state, &mut ghost.checker, findings)
+        self.isr.recover(state, &mut ghost.checker, findings, phase)
     }
 
     fn take_notice(&self, state: &Partition, ghost: &Ghost<P>, notices: &mut Notices) {

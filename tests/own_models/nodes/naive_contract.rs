@@ -57,7 +57,8 @@ pub(super) struct Judgement {
 /// Judges a run with its recovery; `None` if a picture has abbreviated an answer.
 pub(super) fn judge<N: Node>(scenario: &Scenario<Nodes<N>>) -> Option<Judgement> {
     let Scenario { model, start, operations } = scenario;
-    let steps = [operations.clone(), model.written_out_recovery_after(*start, operations)].concat();
+    let steps =
+        [operations.clone(), model.written_out_recovery_after(*start, operations, None)].concat();
     let (mut cluster, mut story, mut panel) =
         (model.start(*start)?, Story::default(), Panel::default());
     let (mut calls, mut sequence, mut breach) = (Vec::<Call>::new(), Vec::new(), None);

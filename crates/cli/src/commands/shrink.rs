@@ -7,16 +7,14 @@ use crate::lab::output::{error, print, print_json, width};
 use crate::lab::{Exit, Failed, Lab, interrupt};
 use crate::report::{Finding, next_steps, unshrunk};
 use clap::Args;
-use highwater_base::input;
-use highwater_base::stop;
 use highwater_base::text::counted;
-use highwater_engine::model::Checked;
-use highwater_engine::run::{NO_PANIC, Verdict, aftermath, run};
+use highwater_base::{input, stop};
+use highwater_engine::model::{Aftermath, Checked};
+use highwater_engine::run::{NO_PANIC, Verdict, run, run_with_aftermath};
 use highwater_engine::scenario::{Expectation, ScenarioFile, text_in};
 use highwater_engine::search::shrink::{Shrinker, Target};
 use highwater_registry::Registration;
-use highwater_render::Picture;
-use highwater_render::story_after;
+use highwater_render::{Picture, story_after};
 use indicatif::ProgressBar;
 use serde_json::json;
 use std::path::PathBuf;
@@ -81,9 +79,11 @@ impl Shrink {
             Expectation::Clean => false,
         });
         let verdict = match expected {
-            Some(it @ Expectation::Violated { property, .. }) => {
-                aftermath::until(property, || run(&scenario.scenario, it.shown_by(named)))
-            }
+            Some(it @ Expectation::Violated { property, .. }) => run_with_aftermath(
+                &scenario.scenario,
+                it.shown_by(named),
+                Aftermath::Until(property),
+            ),
             _ => run(&scenario.scenario, named),
         };
         let failure = match expected {

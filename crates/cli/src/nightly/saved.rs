@@ -3,8 +3,8 @@
 //! A scenario is saved for each distinct first violation, and for each other kind of violation. None is ever removed.
 
 use crate::report::{Example, Finding, NightlyFinding, Symptoms, representatives, unshrunk};
-use highwater_engine::model::Checked;
-use highwater_engine::run::{Failure, Scenario, aftermath};
+use highwater_engine::model::{Aftermath, Checked};
+use highwater_engine::run::{Failure, Scenario, run_with_aftermath};
 use highwater_engine::scenario::Found;
 use highwater_engine::search::shrink::{Case, Target};
 use highwater_engine::watch::Symptom;
@@ -129,7 +129,9 @@ pub(super) fn length<M: Checked>(finding: &Finding<M>) -> usize {
 
 /// `None` if the violation does not recur.
 pub(super) fn failure_mode_of<M: Checked>(finding: &Finding<M>) -> Option<FailureMode> {
-    let verdict = aftermath::until(finding.property, || finding.file.scenario.verdict());
+    let scenario = &finding.file.scenario;
+    let verdict =
+        run_with_aftermath(scenario, scenario.model.usual(), Aftermath::Until(finding.property));
     let (first, own) = (verdict.failures.first()?, verdict.failure_of(finding.property)?);
     let own = Symptom::of(own, first);
     Some([if own.is_later { Symptom::of(first, first) } else { own.clone() }, own])

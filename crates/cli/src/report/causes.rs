@@ -2,10 +2,8 @@
 
 use crate::report::{Finding, Symptoms};
 use highwater_base::sort;
-use highwater_engine::model::{Checked, with_rule};
-use highwater_engine::run::{
-    Failure, NO_PANIC, Phase, Run, Scenario, aftermath, careful_if_it_panics, run,
-};
+use highwater_engine::model::{Aftermath, Checked, with_rule};
+use highwater_engine::run::{Failure, NO_PANIC, Phase, Run, Scenario, careful_if_it_panics, run};
 use highwater_engine::scenario::Expectation;
 use highwater_engine::search::Groups;
 use highwater_engine::search::shrink::{Judge, Shrinker, Target};
@@ -107,13 +105,13 @@ impl<M: Checked> Example<M> {
 
 /// The picture of a finding. A long recovery after its violation is left to `replay`.
 pub(crate) fn picture_of<M: Checked>(finding: &Finding<M>) -> Picture {
-    let draw = || Picture::of(&finding.file);
-    match finding.file.expectation {
+    let aftermath = match finding.file.expectation {
         Some(Expectation::Violated { property, phase: Phase::Operations, .. }) => {
-            aftermath::briefly_after(property, draw)
+            Aftermath::BrieflyAfter(property)
         }
-        _ => draw(),
-    }
+        _ => Aftermath::Whole,
+    };
+    Picture::with_aftermath(&finding.file, aftermath)
 }
 
 const fn is_easier(length: usize, other_length: usize) -> bool {

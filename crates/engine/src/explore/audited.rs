@@ -2,7 +2,7 @@
 
 use crate::audit::{Arrival, Audited, Effect};
 use crate::explore::node::{Node, Space};
-use crate::model::{Checked, Words};
+use crate::model::{Checked, LaterPhase, Words};
 use crate::run::caught;
 use highwater_types::{Findings, Selection};
 use std::fmt;
@@ -82,8 +82,15 @@ impl<M: Checked> Audited for Explorable<'_, M> {
             let mut findings = Findings::default();
             let ended = caught(|| {
                 model
-                    .settle(&mut state, &mut ghost, &mut findings)
-                    .or_else(|| model.recover(&mut state, &mut ghost, &mut findings))
+                    .settle(&mut state, &mut ghost, &mut findings, &mut LaterPhase::default())
+                    .or_else(|| {
+                        model.recover(
+                            &mut state,
+                            &mut ghost,
+                            &mut findings,
+                            &mut LaterPhase::default(),
+                        )
+                    })
             });
             u64::from(ended.is_err() || !findings.violations.is_empty())
         })

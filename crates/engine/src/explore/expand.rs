@@ -8,8 +8,7 @@ use crate::explore::paths::{Choice, NO_CHOICE, Paths};
 use crate::explore::recent::Recent;
 use crate::explore::reduction::{Chosen, Reduction};
 use crate::explore::refusals::{Refusals, faulty_refusal};
-use crate::model::{Checked, Words};
-use crate::recoveries::Recoveries;
+use crate::model::{Checked, LaterPhase, Recoveries, Words};
 use crate::run::Phase;
 use highwater_base::stop;
 use highwater_types::{Findings, PropertyId, Violation};
@@ -345,17 +344,15 @@ impl<M: Checked> LevelExpander<'_, '_, M> {
         next.clone_from(node);
         let model = self.space.model;
         let Node { state, ghost, .. } = next;
-        let mut halted = model.settle(state, ghost, findings);
+        let mut halted = model.settle(state, ghost, findings, &mut LaterPhase::default());
         // The identity of a ghost does not say which properties it has stopped checking.
         let checks_all = !self.keep_going && findings.violations.is_empty();
         note_all(&mut expanded.of_states, findings, index, None, Phase::Quiescence);
         if halted.is_none() {
             recoveries.begin();
-            halted = if checks_all {
-                model.recover_knowing((state, ghost), findings, recoveries)
-            } else {
-                model.recover(state, ghost, findings)
-            };
+            let phase = &mut LaterPhase::default();
+            phase.known = checks_all.then_some(&mut *recoveries);
+            halted = model.recover(state, ghost, findings, phase);
             if halted.is_none() && findings.violations.is_empty() {
                 recoveries.succeed(findings);
             }

@@ -3,7 +3,7 @@
 use crate::explore::expand::{Expanded, Hit, LevelExpander, note};
 use crate::explore::node::Node;
 use crate::explore::paths::Choice;
-use crate::model::Checked;
+use crate::model::{Checked, LaterPhase};
 use crate::run::{Pass, Phase, caught, panic_in_offer, panicked};
 use highwater_types::{Findings, Violation};
 
@@ -58,7 +58,9 @@ fn panic_in_later_phase<M: Checked>(model: &M, node: &Node<M>) -> Option<(Phase,
     for (phase, pass) in [(Phase::Quiescence, M::settle as Pass<M>), (Phase::Recovery, M::recover)]
     {
         let before = state.clone();
-        match caught(|| pass(model, &mut state, &mut ghost, &mut findings)) {
+        match caught(|| {
+            pass(model, &mut state, &mut ghost, &mut findings, &mut LaterPhase::default())
+        }) {
             Err(why) => return Some((phase, panicked(model, &before, None, &why))),
             Ok(Some(_)) => return None,
             Ok(None) => {}

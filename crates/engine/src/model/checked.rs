@@ -3,9 +3,10 @@
 use crate::any_network::{Ladder, Task};
 use crate::bytes::{Choices, Codec};
 use crate::explore::{Expand, Expander, Exploration};
-use crate::model::{Fixed, Model, Outcome, Places, RunFacts, Words, continuation, nearby};
+use crate::model::{
+    Fixed, LaterPhase, Model, Outcome, Places, RunFacts, Words, continuation, nearby,
+};
 use crate::panel::{Notices, Story};
-use crate::recoveries::Recoveries;
 use crate::search::Sequences;
 use crate::search::shrink::Target;
 use crate::test_scope::{Method, Remarks, TestScope};
@@ -143,8 +144,9 @@ pub trait Checked: Model {
         state: &mut Self::State,
         ghost: &mut Self::Ghost,
         findings: &mut Findings,
+        phase: &mut LaterPhase<'_>,
     ) -> Option<&'static str> {
-        let _ = (state, ghost, findings);
+        let _ = (state, ghost, findings, phase);
         None
     }
 
@@ -155,20 +157,10 @@ pub trait Checked: Model {
         state: &mut Self::State,
         ghost: &mut Self::Ghost,
         findings: &mut Findings,
+        phase: &mut LaterPhase<'_>,
     ) -> Option<&'static str> {
-        let _ = (state, ghost, findings);
+        let _ = (state, ghost, findings, phase);
         None
-    }
-
-    /// Like [`Checked::recover`], but may stop at a moment from which the rest is known.
-    #[doc(hidden)]
-    fn recover_knowing(
-        &self,
-        (state, ghost): (&mut Self::State, &mut Self::Ghost),
-        findings: &mut Findings,
-        _known: &mut Recoveries,
-    ) -> Option<&'static str> {
-        self.recover(state, ghost, findings)
     }
 
     /// Runs quiescence like [`Checked::settle`], and reports its events.

@@ -8,11 +8,13 @@ mod fixed;
 mod flaw;
 mod footprint;
 mod identity;
+mod later_phase;
 mod name;
 mod nearby;
 mod operation;
 mod outcome;
 mod parameter;
+mod recoveries;
 mod rule;
 mod starts;
 
@@ -28,6 +30,8 @@ pub use flaw::BRANCHES_MAX;
 pub use flaw::flaw;
 pub use footprint::{Footprint, Places};
 pub use identity::{Identity, Words};
+pub(crate) use later_phase::Listener;
+pub use later_phase::{Aftermath, ENDED, LaterPhase};
 pub(crate) use name::name_of;
 #[doc(hidden)]
 pub use nearby::run_near;
@@ -36,13 +40,14 @@ pub use outcome::Outcome;
 #[doc(hidden)]
 pub use outcome::notable_answer;
 pub use parameter::{BadParameter, Parameter, Scope};
+pub(crate) use recoveries::Recoveries;
 pub use rule::{KNOWN_BUGS, Rule};
 #[doc(hidden)]
 pub use starts::starts_of;
 
 use crate::panel::{Legend, Panel, Story};
 use highwater_base::panics::caught;
-use highwater_types::Renaming;
+use highwater_types::{PropertyId, Renaming};
 use serde_json::Value;
 use std::fmt::Debug;
 use std::hint::black_box;
@@ -370,8 +375,9 @@ pub trait Model: Clone + Debug + Send + Sync + 'static {
         &self,
         start: usize,
         operations: &[Self::Operation],
+        awaited: Option<PropertyId>,
     ) -> Vec<Self::Operation> {
-        let _ = (start, operations);
+        let _ = (start, operations, awaited);
         self.written_out_recovery()
     }
 

@@ -1,6 +1,6 @@
 //! Says where and in what two runs of one scenario differ.
 
-use crate::model::{Checked, Model};
+use crate::model::{Aftermath, Checked, Model};
 use crate::panel::Panel;
 use crate::run::{Run, Scenario};
 use crate::system::causes;
@@ -10,12 +10,16 @@ use highwater_base::panics::caught;
 const PARTS_MAX: usize = 3;
 
 /// Runs a scenario twice, up to this number of times. Describes the first difference, if there is one.
-pub fn difference_of_runs<M: Checked>(scenario: &Scenario<M>, tries: usize) -> Option<String> {
-    let difference = (0..tries).find_map(|_| compare(scenario))?;
+pub fn difference_of_runs<M: Checked>(
+    scenario: &Scenario<M>,
+    aftermath: Aftermath,
+    tries: usize,
+) -> Option<String> {
+    let difference = (0..tries).find_map(|_| compare(scenario, aftermath))?;
     Some(format!("two runs of the same operations differ {difference}. {}", causes()))
 }
 
-fn compare<M: Checked>(scenario: &Scenario<M>) -> Option<String> {
+fn compare<M: Checked>(scenario: &Scenario<M>, aftermath: Aftermath) -> Option<String> {
     let model = &scenario.model;
     let new = || caught(|| Run::of(scenario, scenario.model.usual()));
     let mut runs = [new().ok()?, new().ok()?];
@@ -31,6 +35,7 @@ fn compare<M: Checked>(scenario: &Scenario<M>) -> Option<String> {
         let ends = runs.each_mut().map(|run| {
             caught(|| {
                 let Some(operation) = operation else {
+                    run.set_aftermath(aftermath);
                     run.finish();
                     return true;
                 };

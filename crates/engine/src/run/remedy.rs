@@ -4,7 +4,7 @@
 //! bounded search from the end of that run does not show it either. The search has all rules of the corrected model,
 //! so what it finds is harm that the run has done, and not the effect of another missing rule.
 
-use crate::model::{Checked, Rule, ablated};
+use crate::model::{Aftermath, Checked, Rule, ablated};
 use crate::run::panics::needed_for;
 use crate::run::{Failure, NO_PANIC, Phase, Run, Scenario, watched};
 use highwater_base::panics::caught;
@@ -99,6 +99,7 @@ impl<M: Checked> Case<'_, M> {
     fn is_averted(&self, model: &M, after: usize) -> bool {
         let verdict = caught(|| {
             let mut run = self.run_under(model, after);
+            run.set_aftermath(Aftermath::Until(self.property));
             run.finish();
             run.verdict()
         });

@@ -28,8 +28,8 @@ pub use read::{error_at, property_named};
 pub use write::parameters_json;
 pub(crate) use write::plain_json;
 
-use crate::model::{Checked, Operation, Words};
-use crate::run::{Failure, Scenario, aftermath, run};
+use crate::model::{Aftermath, Checked, Operation, Words};
+use crate::run::{Failure, Scenario, run_with_aftermath};
 use highwater_types::Selection;
 use serde_json::Value;
 
@@ -81,11 +81,11 @@ impl<M: Checked> ScenarioFile<M> {
     /// Runs the scenario. Returns whether the result is the expected one (clean by default); `None` if the run is
     /// undecided, as when the file expects a clean run and all operations are refused.
     pub fn judge(&self) -> Option<bool> {
-        let run = || run(&self.scenario, self.usual());
-        let verdict = match self.expectation {
-            Some(Expectation::Violated { property, .. }) => aftermath::until(property, run),
-            Some(Expectation::Clean) | None => run(),
+        let aftermath = match self.expectation {
+            Some(Expectation::Violated { property, .. }) => Aftermath::Until(property),
+            Some(Expectation::Clean) | None => Aftermath::Whole,
         };
+        let verdict = run_with_aftermath(&self.scenario, self.usual(), aftermath);
         let is_met = self.expectation.unwrap_or(Expectation::Clean).judge(&verdict)?;
         let is_vacuous =
             is_met && self.expectation == Some(Expectation::Clean) && self.refuses_all();

@@ -1,14 +1,14 @@
 //! Sources of sequences, and a batch of sequences on one thread.
 
-use crate::model::{Checked, Kind, Model, Operation, Outcome};
-use crate::recoveries::STORM;
+use crate::model::{Aftermath, Checked, Kind, Model, Operation, Outcome};
 use crate::run::{
-    Breach, Failure, Run, RunBuffers, Scenario, careful_if_it_panics, caught, first_breach,
+    Breach, Failure, Phase, Run, RunBuffers, Scenario, careful_if_it_panics, caught, first_breach,
 };
 use crate::search::groups::Groups;
 use crate::search::unseen::Recorder;
 use crate::search::{Answered, Tally, trial};
-use crate::watch;
+use crate::vocabulary::STORM;
+use crate::watch::{self, Sightings};
 use highwater_types::Selection;
 use serde::{Deserialize, Serialize};
 use std::borrow::Borrow;
@@ -155,12 +155,14 @@ impl Batch {
 }
 
 /// How to run sequences.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Debug)]
 pub struct Job {
     pub(super) seed: u64,
     pub(super) selection: Selection,
     /// Whether to test the requirements on the model: see [`first_breach`].
     pub(super) check_determinism: bool,
+    /// Receives violations before their batch has ended.
+    pub(super) sightings: Option<Sightings>,
 }
 
 impl Job {
@@ -197,18 +199,20 @@ pub(super) struct Runner<M: Checked> {
     /// Number of operations of this sequence that the tally has. A run that is repeated after a panic skips them.
     counted: usize,
     pub(super) skips_later_phases: bool,
+    pub(super) aftermath: Aftermath,
 }
 
 impl<M: Checked> Runner<M> {
     pub(super) fn new(job: &Job) -> Self {
         let (buffer, recorder) = Default::default();
         Self {
-            job: *job,
+            job: job.clone(),
             batch: Batch::new::<M>(),
             buffer,
             recorder,
             counted: 0,
             skips_later_phases: false,
+            aftermath: Aftermath::Whole,
         }
     }
 
@@ -272,6 +276,7 @@ impl<M: Checked> Runner<M> {
         let Self { job, batch: Batch { tally, groups, .. }, buffer, recorder, counted, .. } = self;
         recorder.begin(sequence, job.selection);
         let mut run = Run::new(model, start, job.selection).within(buffer);
+        run.set_aftermath(self.aftermath);
         run.watch_for_panics(is_careful);
         let kinds = M::Operation::kinds().len();
         let mut operations = 0;
@@ -280,7 +285,7 @@ impl<M: Checked> Runner<M> {
         let mut note_new = |failures: &[Failure]| {
             if failures.len() > noted {
                 noted = failures.len();
-                watch::note_violations(sequence, failures);
+                job.sightings.iter().for_each(|it| it.add(sequence, failures));
             }
         };
         note_new(run.failures());
@@ -305,10 +310,12 @@ impl<M: Checked> Runner<M> {
         }
         let branches = M::reached(run.state());
         if !self.skips_later_phases {
-            run.settle();
-            note_new(run.failures());
-            run.recover();
-            note_new(run.failures());
+            for phase in [Phase::Quiescence, Phase::Recovery] {
+                let mut listener = (job.sightings.as_ref())
+                    .map(|it| it.listener(sequence, (phase, operations), run.failures()));
+                run.pass(phase, listener.as_mut().map(|it| it as _));
+                note_new(run.failures());
+            }
         }
         run.count(&mut tally.counted);
         let verdict = run.leave(buffer);
@@ -317,8 +324,10 @@ impl<M: Checked> Runner<M> {
         if !verdict.failures.is_empty() {
             groups.count(sequence, &verdict.failures);
         }
-        if !verdict.undecided.is_empty() || verdict.halted.is_some() {
-            watch::note_undecided(sequence, verdict.halted);
+        if let Some(sightings) = &job.sightings
+            && (!verdict.undecided.is_empty() || verdict.halted.is_some())
+        {
+            sightings.note_undecided(sequence, verdict.halted);
         }
         *counted = 0;
     }

@@ -147,9 +147,15 @@ impl<S> Campaign<'_, S> {
     where
         S: Source<M>,
     {
-        let job = Job { seed: self.seed, selection: self.selection, check_determinism: false };
+        let job = self.repetition(Some(sightings));
         let run = || stop::exempt(|| repeating(|| self.source.run(&job, sequence..sequence + 1)));
         self.watched::<M, _>(Some(sightings), |progress| progress.batch(sequence, run));
+    }
+
+    /// The job of a sequence that runs a second time.
+    fn repetition(&self, sightings: Option<&Sightings>) -> Job {
+        let Self { seed, selection, .. } = *self;
+        Job { seed, selection, check_determinism: false, sightings: sightings.cloned() }
     }
 
     /// Runs rounds while another thread watches their progress.
@@ -161,7 +167,7 @@ impl<S> Campaign<'_, S> {
     where
         S: Source<M>,
     {
-        let job = Job { seed: self.seed, selection: self.selection, check_determinism: false };
+        let job = self.repetition(None);
         let repeat = |sequence: u64| drop(self.source.run(&job, sequence..sequence + 1));
         Progress::watch(self.seed, sightings, &repeat, rounds)
     }
@@ -271,7 +277,7 @@ impl<S> Campaign<'_, S> {
         S: Source<M>,
     {
         let Self { source, seed, selection, check_determinism, .. } = *self;
-        let job = Job { seed, selection, check_determinism };
+        let job = Job { seed, selection, check_determinism, sightings: progress.sightings.clone() };
         // A small generation has small batches, to keep the threads busy.
         let size =
             ((source.generation_end(range.start) - range.start) / 64).clamp(4, BATCH_SEQUENCES);

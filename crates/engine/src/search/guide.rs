@@ -1,7 +1,7 @@
 //! Sequences that are drawn while they are checked.
 
-use crate::model::{Checked, Model};
-use crate::run::{Scenario, aftermath, caught};
+use crate::model::{Aftermath, Checked, Model};
+use crate::run::{Scenario, caught};
 use crate::search::batch::{Runner, drawn};
 use crate::search::{Batch, Job, Source};
 use crate::watch;
@@ -114,7 +114,8 @@ impl<M: Model, G: Guide<M>> Source<M> for Guided<G> {
         let is_real = !any.facts().identity_is_complete;
         let counted = any.run_facts().counted.len().max(M::counted().len());
         let new_runner = || {
-            let mut runner = Runner::new(&Job { check_determinism: true, ..*job });
+            let mut runner = Runner::new(&Job { check_determinism: true, ..job.clone() });
+            runner.aftermath = Aftermath::BrieflyAfterAny;
             runner.batch.tally.counted.resize(counted, 0);
             runner
         };
@@ -125,7 +126,7 @@ impl<M: Model, G: Guide<M>> Source<M> for Guided<G> {
             let mut dice = Dice::new(job.seed, ancestor.unwrap_or(sequence));
             let model = &*self.0.model_of_sequence(&mut dice, sequence);
             let begin = || self.0.begin_sequence(model, dice.clone(), (job.seed, sequence));
-            aftermath::of_sequence(sequence, || runner.check(sequence, model, false, begin));
+            runner.check(sequence, model, false, begin);
         };
         let mut runner = new_runner();
         for sequence in watch::sequences(range) {

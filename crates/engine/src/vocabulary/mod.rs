@@ -12,6 +12,9 @@ pub use node_text::NodeText;
 /// The kind of a violation of a property that has only one kind.
 pub const PLAIN_VIOLATION: &str = "violated";
 
+/// The kind of a violation by messages that multiply in a recovery.
+pub const STORM: &str = "message-storm";
+
 /// Begins evidence that is only a printed state.
 pub const ONLY_STATE: &str = "in state ";
 /// Separates other evidence from the printed state at its end. Stored findings of panics hold it, so it never changes.

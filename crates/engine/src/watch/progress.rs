@@ -1,13 +1,11 @@
 //! Watches the sequences of a search from another thread. They only note their number.
 
-use super::inconclusive::UndecidedRun;
 use super::sightings::Sightings;
 use super::trail::set_trailed;
 use super::watchdog::{self, Report, SECONDS_AFTER_STOP, SLOT, Slot, abandon_step, step_limit};
-use crate::run::Failure;
 use highwater_base::parallel::lock;
 use highwater_base::stop;
-use std::cell::{Cell, RefCell};
+use std::cell::Cell;
 use std::ops::Range;
 use std::sync::atomic::Ordering::Relaxed;
 use std::sync::mpsc::{RecvTimeoutError, channel};
@@ -18,7 +16,6 @@ use std::time::{Duration, Instant};
 const PATIENCE_SECONDS_MIN: u64 = 30;
 
 thread_local! {
-    static SIGHTINGS: RefCell<Option<Sightings>> = const { RefCell::new(None) };
     /// See [`repeating`].
     static IS_REPEATING: Cell<bool> = const { Cell::new(false) };
 }
@@ -53,33 +50,9 @@ fn begin(sequence: u64) {
     });
 }
 
-/// Shows the violations of a sequence to other threads, before its batch has ended.
-#[cold]
-pub(crate) fn note_violations(sequence: u64, failures: &[Failure]) {
-    SIGHTINGS.with_borrow(|all| all.iter().for_each(|all| all.add(sequence, failures)));
-}
-
-/// Tells the search that a checker has given up in a sequence, or that `limit` has ended it.
-#[cold]
-pub(crate) fn note_undecided(sequence: u64, limit: Option<&str>) {
-    let run = UndecidedRun { sequence, limit: limit.map(str::to_owned) };
-    if let Some(sightings) = SIGHTINGS.with_borrow(Clone::clone) {
-        lock(&sightings.inconclusive).note_undecided(run);
-    }
-}
-
-/// Tells the search on this thread, if there is one, how to avoid runs like the present one. `counter` counts them.
-#[cold]
-pub fn note_remedy(counter: &str, remedy: String) {
-    if let Some(sightings) = SIGHTINGS.with_borrow(Clone::clone) {
-        let sequence = SLOT.with(|slot| slot.sequence.load(Relaxed));
-        lock(&sightings.inconclusive).note_remedy(counter, sequence, remedy);
-    }
-}
-
 /// The threads of a search.
 pub(crate) struct Progress {
-    sightings: Option<Sightings>,
+    pub sightings: Option<Sightings>,
     running: Mutex<Vec<Running>>,
 }
 
@@ -207,7 +180,6 @@ impl<'p> Batch<'p> {
         let slot = SLOT.with(Arc::clone);
         slot.is_sighting.store(progress.sightings.is_some(), Relaxed);
         lock(&progress.running).push(Running { slot, beats: 0, seconds: 0 });
-        SIGHTINGS.set(progress.sightings.clone());
         Self { progress, was_trailed: set_trailed(Some(false)) }
     }
 }
@@ -215,7 +187,6 @@ impl<'p> Batch<'p> {
 impl Drop for Batch<'_> {
     fn drop(&mut self) {
         set_trailed(self.was_trailed);
-        SIGHTINGS.set(None);
         SLOT.with(|slot| {
             slot.beat();
             slot.is_sighting.store(false, Relaxed);

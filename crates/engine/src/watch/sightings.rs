@@ -1,14 +1,14 @@
 //! The violations that a search has seen, as soon as their step has ended. Its results have them only after a round.
 
 use super::inconclusive::{Inconclusive, UndecidedRun};
-use crate::model::Checked;
+use crate::model::{Checked, Listener};
 use crate::run::panics::PanicWords;
-use crate::run::{Failure, NO_PANIC, Phase, Run, Scenario, careful_if_it_panics};
+use crate::run::{Failure, NO_PANIC, Phase, Run, Scenario, add_failures, careful_if_it_panics};
 use crate::search::shrink::{ByRunning, Judge, Target};
 use crate::search::{Campaign, Ended, Results, Source};
 use crate::workers::{Lost, Team, hear_all};
 use highwater_base::parallel::lock;
-use highwater_types::{Numbered, PropertyId, Selection};
+use highwater_types::{Findings, Numbered, PropertyId, Selection};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
@@ -89,7 +89,7 @@ pub struct Sightings {
     /// For each symptom, the sequence that shows it soonest.
     soonest: Arc<Mutex<BTreeMap<Symptom, Sighting>>>,
     cut_off: Arc<Mutex<Option<(Duration, u64)>>>,
-    pub(super) inconclusive: Arc<Mutex<Inconclusive>>,
+    inconclusive: Arc<Mutex<Inconclusive>>,
 }
 
 impl Sightings {
@@ -148,7 +148,7 @@ impl Sightings {
         lock(&self.inconclusive).undecided.clone()
     }
 
-    /// The [remedy](super::note_remedy) for the first sequence that this counter counts.
+    /// The [remedy](crate::model::LaterPhase::note_remedy) for the first sequence that this counter counts.
     pub fn remedy(&self, counter: &str) -> Option<String> {
         lock(&self.inconclusive).remedies.get(counter).map(|(_, remedy)| remedy.clone())
     }
@@ -163,7 +163,26 @@ impl Sightings {
         *lock(&self.cut_off)
     }
 
-    pub(super) fn add(&self, sequence: u64, failures: &[Failure]) {
+    /// Notes that a checker has given up in a sequence, or that `limit` has ended it.
+    #[cold]
+    pub(crate) fn note_undecided(&self, sequence: u64, limit: Option<&str>) {
+        let run = UndecidedRun { sequence, limit: limit.map(str::to_owned) };
+        lock(&self.inconclusive).note_undecided(run);
+    }
+
+    /// Follows a later phase that begins after this number of operations, with these failures.
+    #[inline]
+    pub(crate) fn listener(
+        &self,
+        sequence: u64,
+        (phase, operations): (Phase, usize),
+        failures: &[Failure],
+    ) -> PhaseListener<'_> {
+        PhaseListener { sightings: self, sequence, phase, operations, failures: failures.to_vec() }
+    }
+
+    #[cold]
+    pub(crate) fn add(&self, sequence: u64, failures: &[Failure]) {
         let mut all = lock(&self.soonest);
         for failure in failures {
             let symptom = Symptom::of(failure, &failures[0]);
@@ -182,5 +201,27 @@ impl Sightings {
     pub fn filtered(&self, condition: &dyn Fn(&Symptom) -> bool) -> Vec<(Symptom, Sighting)> {
         let all = lock(&self.soonest);
         all.iter().filter(|(it, _)| condition(it)).map(|(a, b)| (a.clone(), b.clone())).collect()
+    }
+}
+
+/// Adds the violations of a later phase to the sightings, step by step.
+pub(crate) struct PhaseListener<'s> {
+    sightings: &'s Sightings,
+    sequence: u64,
+    phase: Phase,
+    operations: usize,
+    failures: Vec<Failure>,
+}
+
+impl Listener for PhaseListener<'_> {
+    fn hear_violations(&mut self, findings: &Findings) {
+        if findings.violations.len() > self.failures.len() {
+            add_failures(&mut self.failures, findings, self.operations, self.phase);
+            self.sightings.add(self.sequence, &self.failures);
+        }
+    }
+
+    fn hear_remedy(&mut self, counter: &str, remedy: String) {
+        lock(&self.sightings.inconclusive).note_remedy(counter, self.sequence, remedy);
     }
 }

@@ -5,7 +5,7 @@ use crate::api::log_view::value_in;
 use crate::progress::plan::Event;
 use crate::world::setup::{Part, Setup};
 use crate::{Fault, Id};
-use highwater_engine::recoveries::STORM;
+use highwater_engine::vocabulary::STORM;
 use highwater_invariants::{Evidence, Fact};
 
 const ANY_EPOCH: &str = "If the controller may act on this message in any epoch, as on a registration, give the message \

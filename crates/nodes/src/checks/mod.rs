@@ -37,7 +37,7 @@ use commits::Commits;
 use common::{COMMON, RECOVERY};
 use highwater_engine::model::Words;
 use highwater_engine::panel::Notices;
-use highwater_engine::recoveries::STORM;
+use highwater_engine::vocabulary::STORM;
 use highwater_invariants::distributed::acknowledged_on_no_node;
 use highwater_invariants::{
     Event, Evidence, Findings, Ledger, Names, PropertyId, Renaming, Selection, Stamped, Violation,

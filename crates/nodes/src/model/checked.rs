@@ -13,10 +13,10 @@ use crate::world::{Effects, tell};
 use crate::{Cluster, Fault, Node, Nodes, Step, generate, step};
 use highwater_engine::any_network::{Ladder, Task};
 use highwater_engine::bytes::Codec;
-use highwater_engine::model::{Checked, Fixed, Kind, Model, Outcome, Parameter, RunFacts, Words};
+use highwater_engine::model::{
+    Aftermath, Checked, Fixed, Kind, LaterPhase, Model, Outcome, Parameter, RunFacts, Words,
+};
 use highwater_engine::panel::{Notices, Story};
-use highwater_engine::recoveries::Recoveries;
-use highwater_engine::run::aftermath;
 use highwater_engine::run::{NO_PANIC, caught};
 use highwater_engine::search::Sequences;
 use highwater_engine::search::shrink::Target;
@@ -57,9 +57,15 @@ impl<N: Node> Nodes<N> {
         outcome
     }
 
-    /// The steps of the recovery after a run, up to the violation that the caller [awaits](aftermath::awaited).
-    pub(crate) fn steps_of_recovery(&self, start: usize, steps: &[Step]) -> Vec<Step> {
-        let awaited = aftermath::awaited().map_or(Selection::NONE, Selection::only);
+    /// The steps of the recovery after a run, up to the violation of `awaited`.
+    pub(crate) fn steps_of_recovery(
+        &self,
+        start: usize,
+        steps: &[Step],
+        awaited: Option<PropertyId>,
+    ) -> Vec<Step> {
+        let aftermath = awaited.map_or(Aftermath::Whole, Aftermath::Until);
+        let awaited = awaited.map_or(Selection::NONE, Selection::only);
         let findings = &mut Findings::default();
         let mut written = Vec::new();
         // After a panic, the last step is the one that causes it.
@@ -71,7 +77,8 @@ impl<N: Node> Nodes<N> {
             }
             let apply = |cluster: &mut Cluster<N>, step: &Step, effects: &mut Effects| {
                 written.push(step.clone());
-                Checking::new(self, cluster, ghost, findings).apply(step, effects)
+                let phase = &mut LaterPhase::new(aftermath);
+                Checking::new(self, cluster, ghost, findings, phase).apply(step, effects)
             };
             let mut executor = (&mut cluster, apply);
             progress::stop_faults(self.simulator(), &mut executor).ok()?;
@@ -152,9 +159,10 @@ impl<N: Node> Checked for Nodes<N> {
         cluster: &mut Cluster<N>,
         ghost: &mut Ghost<N>,
         findings: &mut Findings,
+        phase: &mut LaterPhase<'_>,
     ) -> Option<&'static str> {
         ghost.checks.begin_recovery(findings);
-        let mut executor = Checking::new(self, cluster, ghost, findings);
+        let mut executor = Checking::new(self, cluster, ghost, findings, phase);
         progress::stop_faults(self.simulator(), &mut executor).err()?.limit(&self.setup)
     }
 
@@ -163,17 +171,9 @@ impl<N: Node> Checked for Nodes<N> {
         cluster: &mut Cluster<N>,
         ghost: &mut Ghost<N>,
         findings: &mut Findings,
+        phase: &mut LaterPhase<'_>,
     ) -> Option<&'static str> {
-        Checking::new(self, cluster, ghost, findings).recover(None)
-    }
-
-    fn recover_knowing(
-        &self,
-        (cluster, ghost): (&mut Cluster<N>, &mut Ghost<N>),
-        findings: &mut Findings,
-        known: &mut Recoveries,
-    ) -> Option<&'static str> {
-        Checking::new(self, cluster, ghost, findings).recover(Some(known))
+        Checking::new(self, cluster, ghost, findings, phase).recover()
     }
 
     fn tell_settling(&self, cluster: &mut Cluster<N>, story: &mut Story) -> Option<&'static str> {

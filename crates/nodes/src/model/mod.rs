@@ -23,7 +23,7 @@ use highwater_engine::model::{
 use highwater_engine::panel::{Legend, Panel, Story};
 use highwater_engine::symmetry::{self, Symmetry};
 use highwater_engine::system::seed_parameter;
-use highwater_invariants::{MAX_NODES, Renaming};
+use highwater_invariants::{MAX_NODES, PropertyId, Renaming};
 use serde_json::Value;
 use std::ops::RangeInclusive;
 use std::sync::Arc;
@@ -330,8 +330,13 @@ impl<N: Node> Model for Nodes<N> {
         (self.clone(), renumbered.unwrap_or_else(|| steps.to_vec()))
     }
 
-    fn written_out_recovery_after(&self, start: usize, steps: &[Step]) -> Vec<Step> {
-        self.steps_of_recovery(start, steps)
+    fn written_out_recovery_after(
+        &self,
+        start: usize,
+        steps: &[Step],
+        awaited: Option<PropertyId>,
+    ) -> Vec<Step> {
+        self.steps_of_recovery(start, steps, awaited)
     }
 
     fn legend() -> Legend {

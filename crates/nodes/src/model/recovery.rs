@@ -6,23 +6,19 @@ use crate::progress::plan::Stress;
 use crate::progress::{self, Executor, Halt, Recovered};
 use crate::world::{Effects, World};
 use crate::{Cluster, Node, Nodes, Step};
-use highwater_engine::model::{Checked, Outcome, Words};
-use highwater_engine::recoveries::Recoveries;
-use highwater_engine::run::aftermath::Aftermath;
-use highwater_engine::watch;
+use highwater_engine::model::{Checked, LaterPhase, Outcome, Words};
 use highwater_invariants::Findings;
 
 /// An [`Executor`] that checks each step of recovery.
-pub(crate) struct Checking<'p, N: Node> {
+pub(crate) struct Checking<'p, 'l, N: Node> {
     model: &'p Nodes<N>,
     cluster: &'p mut Cluster<N>,
     ghost: &'p mut Ghost<N>,
     findings: &'p mut Findings,
-    known: Option<&'p mut Recoveries>,
-    aftermath: Aftermath,
+    phase: &'p mut LaterPhase<'l>,
 }
 
-impl<N: Node> Executor for Checking<'_, N> {
+impl<N: Node> Executor for Checking<'_, '_, N> {
     fn world(&self) -> &World {
         &self.cluster.world
     }
@@ -32,10 +28,10 @@ impl<N: Node> Executor for Checking<'_, N> {
     }
 
     fn apply(&mut self, step: &Step, effects: &mut Effects) -> Outcome {
-        let Self { model, cluster, ghost, findings, aftermath, .. } = self;
+        let Self { model, cluster, ghost, findings, phase } = self;
         let outcome = model.apply_checked(None, cluster, (step, effects), ghost, findings);
         if !findings.violations.is_empty()
-            && let Err(limit) = aftermath.step(findings, model.setup.is_hosted)
+            && let Err(limit) = phase.step(findings, model.setup.is_hosted)
         {
             return Outcome::Halted(limit);
         }
@@ -47,11 +43,7 @@ impl<N: Node> Executor for Checking<'_, N> {
     }
 
     fn try_skip_rest(&mut self, position: &dyn Fn(&mut Words)) -> bool {
-        let Some(known) = &mut self.known else { return false };
-        if !self.findings.violations.is_empty() {
-            return false;
-        }
-        known.pass(self.findings, &|words| {
+        self.phase.try_skip_rest(self.findings, &|words| {
             position(words);
             self.cluster.world.identify_with_schedule(words);
             self.model.identify_ghost(self.ghost, words);
@@ -59,19 +51,19 @@ impl<N: Node> Executor for Checking<'_, N> {
     }
 }
 
-impl<'p, N: Node> Checking<'p, N> {
+impl<'p, 'l, N: Node> Checking<'p, 'l, N> {
     pub(super) fn new(
         model: &'p Nodes<N>,
         cluster: &'p mut Cluster<N>,
         ghost: &'p mut Ghost<N>,
         findings: &'p mut Findings,
+        phase: &'p mut LaterPhase<'l>,
     ) -> Self {
-        Self { model, cluster, ghost, findings, known: None, aftermath: Aftermath::default() }
+        Self { model, cluster, ghost, findings, phase }
     }
 
-    /// Returns the limit that has ended it, if one has. It skips what is `known` to be clean.
-    pub(super) fn recover(mut self, known: Option<&'p mut Recoveries>) -> Option<&'static str> {
-        self.known = known;
+    /// Returns the limit that has ended it, if one has.
+    pub(super) fn recover(mut self) -> Option<&'static str> {
         match progress::recover(self.model.simulator(), &mut self) {
             Ok(recovered) => {
                 self.note_remedies(&recovered);
@@ -90,11 +82,11 @@ impl<'p, N: Node> Checking<'p, N> {
         }
     }
 
-    fn note_remedies(&self, recovered: &Recovered) {
+    fn note_remedies(&mut self, recovered: &Recovered) {
         let setup = &self.model.setup;
         let unjudged = Unjudged::of(recovered);
         for (counter, remedy) in unjudged.remedies(setup) {
-            watch::note_remedy(counter, remedy);
+            self.phase.note_remedy(counter, remedy);
         }
     }
 }

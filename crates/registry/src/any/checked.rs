@@ -4,7 +4,7 @@ use crate::any::AnyModel;
 use crate::any::values::{AnyAnswer, AnyGhost, AnyOperation, AnyState, answered, typed, untyped};
 use highwater_engine::any_network::{Ladder, Task};
 use highwater_engine::explore::{Expand, Exploration};
-use highwater_engine::model::{Checked, Fixed, Outcome, Places, RunFacts, Words};
+use highwater_engine::model::{Checked, Fixed, LaterPhase, Outcome, Places, RunFacts, Words};
 use highwater_engine::panel::{Notices, Story};
 use highwater_engine::search::shrink::{Case, Target};
 use highwater_engine::test_scope::{Method, Remarks, TestScope};
@@ -71,8 +71,9 @@ forward! {
             state: &mut AnyState,
             ghost: &mut AnyGhost,
             findings: &mut Findings,
+        phase: &mut LaterPhase<'_>,
         ) -> Option<&'static str> {
-            Checked::settle(self, state.of_mut::<M>(), ghost.of_mut::<M>(), findings)
+            Checked::settle(self, state.of_mut::<M>(), ghost.of_mut::<M>(), findings, phase)
         }
 
         fn recover(
@@ -80,8 +81,9 @@ forward! {
             state: &mut AnyState,
             ghost: &mut AnyGhost,
             findings: &mut Findings,
+        phase: &mut LaterPhase<'_>,
         ) -> Option<&'static str> {
-            Checked::recover(self, state.of_mut::<M>(), ghost.of_mut::<M>(), findings)
+            Checked::recover(self, state.of_mut::<M>(), ghost.of_mut::<M>(), findings, phase)
         }
 
         fn tell_settling(&self, state: &mut AnyState, story: &mut Story) -> Option<&'static str> {

@@ -7,7 +7,7 @@ use highwater_engine::model::{
     Rule, Words,
 };
 use highwater_engine::panel::{Panel, Story};
-use highwater_types::Renaming;
+use highwater_types::{PropertyId, Renaming};
 use serde_json::Value;
 use std::ops::RangeInclusive;
 
@@ -201,8 +201,8 @@ forward! {
             untyped::<M>(Model::written_out_recovery(self))
         }
 
-        fn written_out_recovery_after(&self, start: usize, operations: &[AnyOperation]) -> Vec<AnyOperation> {
-            untyped::<M>(Model::written_out_recovery_after(self, start, &typed::<M>(operations)))
+        fn written_out_recovery_after(&self, start: usize, operations: &[AnyOperation], awaited: Option<PropertyId>) -> Vec<AnyOperation> {
+            untyped::<M>(Model::written_out_recovery_after(self, start, &typed::<M>(operations), awaited))
         }
 
         fn write_operation(&self, operation: &AnyOperation) -> Value {

@@ -6,8 +6,8 @@ use crate::lab::typed::Typed;
 use crate::lab::{Exit, Failed};
 use crate::report::{Finding, unshrunk};
 use highwater_base::{parallel, stop};
-use highwater_engine::model::{Checked, Scope};
-use highwater_engine::run::{aftermath, caught, difference_of_runs};
+use highwater_engine::model::{Aftermath, Checked, Scope};
+use highwater_engine::run::{caught, difference_of_runs};
 use highwater_engine::scenario::Found;
 use highwater_engine::search::shrink::Target;
 use highwater_engine::search::{Candidate, Groups, SequenceOptions, Shrunk, Source, shrink_all};
@@ -89,11 +89,8 @@ impl<M: Checked> SearchRun<'_, M> {
             })?;
         // Real code may differ only now and then, and a finding that does not replay is worthless.
         for one in shrunk.iter().filter(|_| !self.model.facts().identity_is_complete) {
-            let compare = || {
-                aftermath::until(one.target.property, || {
-                    difference_of_runs(&one.case.scenario, TRIES)
-                })
-            };
+            let aftermath = Aftermath::Until(one.target.property);
+            let compare = || difference_of_runs(&one.case.scenario, aftermath, TRIES);
             if let Some(difference) = stop::attempt_with_overtime(compare).flatten() {
                 return Err(self.not_deterministic(one.candidate.sequence, &difference));
             }
@@ -104,7 +101,7 @@ impl<M: Checked> SearchRun<'_, M> {
     /// Where and in what two runs of a sequence differ.
     pub(super) fn difference_in(&self, sequence: u64) -> Option<String> {
         let scenario = caught(|| self.source.draw(self.search.seed, sequence, Vec::new())).ok()?;
-        difference_of_runs(&scenario, TRIES)
+        difference_of_runs(&scenario, Aftermath::Whole, TRIES)
     }
 
     fn not_deterministic(&self, sequence: u64, difference: &str) -> Failed {

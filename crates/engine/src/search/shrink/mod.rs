@@ -11,8 +11,8 @@ mod rename;
 mod replace;
 mod reschedule;
 
-use crate::model::Checked;
-use crate::run::{Failure, Phase, Run, Scenario, aftermath, careful_if_it_panics, needed_for};
+use crate::model::{Aftermath, Checked};
+use crate::run::{Failure, Phase, Run, Scenario, careful_if_it_panics, needed_for};
 use highwater_base::stop;
 use highwater_types::PropertyId;
 use std::fmt;
@@ -175,9 +175,8 @@ impl<'g, J> Shrinker<'g, J> {
             return None;
         }
         let Scenario { model, start, operations } = &case.scenario;
-        let recovery = aftermath::until(self.target.property, || {
-            model.written_out_recovery_after(*start, operations)
-        });
+        let recovery =
+            model.written_out_recovery_after(*start, operations, Some(self.target.property));
         let longer = [operations.clone(), recovery].concat();
         let target = Target { phase: Phase::Operations, ..self.target };
         self.try_target(&case.scenario.with(longer), &target)
@@ -250,7 +249,8 @@ fn first_failure<M: Checked>(
         run.apply(operation);
     }
     if target.phase != Phase::Operations && found(&run).is_none() {
-        aftermath::until(property, || run.finish());
+        run.set_aftermath(Aftermath::Until(property));
+        run.finish();
     }
     found(&run)
 }

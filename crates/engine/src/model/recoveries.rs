@@ -1,7 +1,5 @@
 //! Remembers moments of recoveries that have ended well. An exploration recovers from each state, and many of these
 //! runs soon meet.
-//!
-//! The crate `highwater` does not export this module.
 
 use crate::model::Words;
 use highwater_types::{Findings, PROPERTIES_MAX};
@@ -15,7 +13,7 @@ type Tested = [u32; PROPERTIES_MAX];
 
 /// Moments of clean recoveries, each by a digest of all that decides its future.
 #[derive(Debug, Default)]
-pub struct Recoveries {
+pub(crate) struct Recoveries {
     /// The checks that have followed each moment. It is never iterated, so its order does not matter.
     known: HashMap<u128, Tested>,
     /// The moments of the present recovery, with the counts of checks so far.
@@ -26,7 +24,7 @@ pub struct Recoveries {
 impl Recoveries {
     /// Notes a moment of the present recovery. Returns whether the rest of it is known to be clean; its checks are then
     /// added to `findings`.
-    pub fn pass(&mut self, findings: &mut Findings, identify: &dyn Fn(&mut Words)) -> bool {
+    pub(super) fn pass(&mut self, findings: &mut Findings, identify: &dyn Fn(&mut Words)) -> bool {
         self.words.clear();
         identify(&mut self.words);
         let moment = self.words.wide_hash();
@@ -54,6 +52,3 @@ impl Recoveries {
         }
     }
 }
-
-/// The kind of a violation by messages that multiply in a recovery.
-pub const STORM: &str = "message-storm";
