@@ -12,9 +12,9 @@ mod actors;
 
 use highwater::model::Checked;
 use highwater::nodes::Nodes;
-use highwater_engine::any_network::{End, Task};
 use highwater_engine::explore::{Bounds, Exploration};
 use highwater_engine::search::{Campaign, SequenceOptions, Stop};
+use highwater_registry::proof::{End, Task, prove};
 use stateright::actor::{LossyNetwork, Network};
 use stateright::{Checker, Model};
 use std::time::Instant;
@@ -30,9 +30,8 @@ fn stateright(replicas: usize) -> (u64, u64) {
 }
 
 fn highwater(replicas: usize) -> (u64, u64) {
-    let bounds = Bounds::parse::<Nodes<abd::Replica>>("deliver,write=1,read=1")
-        .expect("the bounds are right");
     let model = Nodes::<abd::Replica>::new(replicas, abd::model().config().clone()).linearizable();
+    let bounds = Bounds::parse(&model, "deliver,write=1,read=1").expect("the bounds are right");
     let model = highwater::model::Model::offering_classes(&model, &|class| bounds.offers(class));
     let explored =
         Exploration { bounds, second_phase: false, ..Exploration::of(&model) }.run(|| true, |_| ());
@@ -60,7 +59,7 @@ fn any_network(replicas: usize) {
     let model = Nodes::<abd::Replica>::new(replicas, abd::model().config().clone()).linearizable();
     let (mut task, started) = (Task::new(model.usual()), Instant::now());
     task.operations = Some("write=1,read=1");
-    let rung = model.explore_any_network(&task).expect("the model fits").rungs.remove(0);
+    let rung = prove(&model, &task).expect("the model fits").rungs.remove(0);
     let own = started.elapsed();
     assert_eq!(rung.end, End::Proved);
     println!("{replicas} replicas, any network: highwater {} states in {own:.1?}", rung.states);

@@ -90,7 +90,7 @@ fn main() {
     let names = strategies.iter().map(|(name, _)| format!(" {name} |"));
     println!("| rule |{}\n|-|{}", names.collect::<String>(), "-:|".repeat(strategies.len()));
     let mut sums = vec![(0, 0); strategies.len()];
-    for rule in IsrModel::rules().iter().filter(|rule| rule.is_on(&model) == Some(true)) {
+    for rule in IsrModel::default().rules().iter().filter(|rule| rule.is_on(&model) == Some(true)) {
         let rules = rule.taken_from(&model).settings.rules;
         let mut line = format!("| {} |", rule.name());
         for ((_, generator), sum) in strategies.iter().zip(&mut sums) {

@@ -120,7 +120,7 @@ fn a_healthy_cluster_answers_within_a_few_round_trips() {
     // A sole broker gets no fetch that would make up for its own omission.
     let healed =
         (runs(clusters(prompt, 1), LIGHT_STRESSES), clients).prop_map(|(mut run, clients)| {
-            let stress = run.model.own_parameters().into_iter().find(|it| it.name() == "stress");
+            let stress = run.model.parameters().into_iter().find(|it| it.name() == "stress");
             stress.unwrap().set_text(&mut run.model, &format!("recover,{clients}")).unwrap();
             run
         });
@@ -177,7 +177,7 @@ fn clusters(model: Cluster, fewest: u32) -> impl Strategy<Value = Cluster> {
             ("leases", leases),
         ];
         for (name, value) in values {
-            let parameter = Cluster::parameters().into_iter().find(|it| it.name() == name);
+            let parameter = model.parameters().into_iter().find(|it| it.name() == name);
             parameter.unwrap().set(&mut model, &value.into()).unwrap();
         }
         model

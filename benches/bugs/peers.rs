@@ -71,9 +71,9 @@ impl Peer {
 
 fn uniform<M: Checked>(mut model: M, without: Option<&str>, limit: Duration) -> Option<Search> {
     if let Some(name) = without {
-        model = M::rules().iter().find(|rule| rule.name() == name)?.taken_from(&model);
+        model = model.rules().iter().find(|rule| rule.name() == name)?.taken_from(&model);
     }
-    let (selection, lengths) = (model.usual(), model.usual_length()?);
+    let (selection, lengths) = (model.usual(), model.facts().usual_length?);
     let mut walk = Walk { choice: Choice::Anew, ..Walk::new(model, lengths) };
     walk.weights.fill(1);
     Some(timed(move |seed| {

@@ -1,5 +1,6 @@
 //! The fuzz target of a protocol.
 
+use highwater_engine::bytes::usual_codec;
 use highwater_engine::model::Checked;
 use highwater_fuzzing::{Bug, Fuzzed, MODEL_VARIABLE, fuzz, variant};
 
@@ -46,7 +47,7 @@ macro_rules! protocol_target {
 /// # Errors
 /// A violation.
 pub fn run_model<M: Checked>(model: &M, bytes: &[u8]) -> Result<Fuzzed, Bug> {
-    M::usual_codec().decode(model, bytes).map_or(Ok(Fuzzed::NotAnInput), fuzz)
+    usual_codec(model).decode(model, bytes).map_or(Ok(Fuzzed::NotAnInput), fuzz)
 }
 
 /// The model without the rules that the environment names. Ends the process if it names another model.

@@ -129,7 +129,7 @@ fn a_clean_night_reports_its_stages() {
     let corpus = place.path("corpus/regressions");
     let files = std::fs::read_dir(corpus).unwrap().map(|entry| entry.unwrap().path());
     let scenarios = files.filter(|file| file.extension().is_some_and(|it| it == "json")).count();
-    let all_rules = format!("{0} of {0} rules", IsrModel::rules().len());
+    let all_rules = format!("{0} of {0} rules", IsrModel::default().rules().len());
     for part in [
         "# Highwater nightly: clean",
         "Variant `hardened`, seed 1, shard 1/1.",

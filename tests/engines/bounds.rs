@@ -5,11 +5,11 @@ use highwater::model::{Class, Model};
 use highwater_engine::explore::{BadBounds, Bounds};
 
 fn parse(text: &str) -> Result<Bounds, BadBounds> {
-    Bounds::parse::<IsrModel>(text)
+    Bounds::parse(&IsrModel::default(), text)
 }
 
 fn class(name: &str) -> Class {
-    Class(IsrModel::classes().iter().position(|&class| class == name).unwrap())
+    Class(IsrModel::default().facts().classes.iter().position(|&class| class == name).unwrap())
 }
 
 /// The number of consecutive operations of a class that are allowed; at most 300 are tried.
@@ -28,7 +28,7 @@ fn allowed(bounds: &Bounds, name: &str) -> usize {
 #[test]
 fn bounds_limit_named_operations() {
     let bounds = parse(" write=2, crash_losing=1,tick ,fsync=0,elect+heal=3").unwrap_err();
-    let known = IsrModel::classes().join(", ");
+    let known = IsrModel::default().facts().classes.join(", ");
     assert_eq!(bounds, BadBounds::Unknown { name: "elect".to_owned(), known });
 
     let bounds = parse(" write=2, crash_losing=1,tick ,fsync=0,restart=255").unwrap();
@@ -58,11 +58,11 @@ fn classes_can_share_a_limit() {
 
 #[test]
 fn without_bounds_every_operation_is_offered() {
-    let bounds = Bounds::none::<IsrModel>();
-    for &name in IsrModel::classes() {
+    let bounds = Bounds::none(&IsrModel::default());
+    for &name in IsrModel::default().facts().classes {
         assert_eq!((allowed(&bounds, name), bounds.offers(class(name))), (300, true), "{name}");
     }
-    assert_eq!(bounds.to_string(), IsrModel::classes().join(","));
+    assert_eq!(bounds.to_string(), IsrModel::default().facts().classes.join(","));
 }
 
 #[test]
@@ -81,7 +81,10 @@ fn errors_name_their_cause() {
         assert_eq!(parse(text).unwrap_err(), expected, "{text:?}");
     }
     let of_all = |count: usize| {
-        IsrModel::classes()[..count].iter().map(|name| format!("{name}=1")).collect::<Vec<_>>()
+        IsrModel::default().facts().classes[..count]
+            .iter()
+            .map(|name| format!("{name}=1"))
+            .collect::<Vec<_>>()
     };
     assert!(parse(&of_all(16).join(",")).is_ok());
     assert_eq!(parse(&of_all(17).join(",")).unwrap_err(), BadBounds::TooMany);
@@ -91,7 +94,7 @@ fn errors_name_their_cause() {
 fn bounds_follow_from_a_sequence() {
     let node = highwater::invariants::NodeId::new(0);
     let crash = |lose_unfsynced| Operation::Crash { node, lose_unfsynced };
-    let of = |operations: &[Operation]| Bounds::of::<IsrModel>(operations);
+    let of = |operations: &[Operation]| Bounds::of(&IsrModel::default(), operations);
     let bounds = of(&[Operation::Tick, crash(true), Operation::Tick, crash(false), crash(true)]);
     assert_eq!(bounds.to_string(), "tick=2,crash=1,crash_losing=2");
     assert_eq!((allowed(&bounds, "tick"), allowed(&bounds, "write")), (2, 0));
@@ -99,5 +102,5 @@ fn bounds_follow_from_a_sequence() {
     // A number above 255 does not fit into a byte, and becomes no limit.
     assert_eq!(of(&[Operation::Tick; 256]).to_string(), "tick");
     assert_eq!(allowed(&of(&[Operation::Tick; 256]), "tick"), 300);
-    assert_eq!(of(&[]), Bounds::none::<IsrModel>());
+    assert_eq!(of(&[]), Bounds::none(&IsrModel::default()));
 }

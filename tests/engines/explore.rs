@@ -18,7 +18,7 @@ fn small(rules: Rules) -> IsrModel {
 
 /// An exploration within bounds, without the second phase of runs.
 fn exploration<'m>(model: &'m IsrModel, bounds: &str) -> Exploration<'m, IsrModel> {
-    let bounds = Bounds::parse::<IsrModel>(bounds).unwrap();
+    let bounds = Bounds::parse(&IsrModel::default(), bounds).unwrap();
     Exploration { bounds, second_phase: false, ..Exploration::of(model) }
 }
 
@@ -39,7 +39,8 @@ fn brute_force(
     bounds: &[Limit],
     depth: usize,
 ) -> (Vec<u64>, Option<usize>) {
-    let class = |operation: &Operation| IsrModel::classes()[IsrModel::class(operation).0];
+    let class =
+        |operation: &Operation| IsrModel::default().facts().classes[IsrModel::class(operation).0];
     let (mut seen, mut levels) = (BTreeSet::new(), Vec::new());
     let mut ways: Vec<Vec<Operation>> = vec![Vec::new()];
     for level in 0..=depth {
@@ -256,7 +257,7 @@ fn a_damaged_or_foreign_checkpoint_is_refused_with_a_reason() {
     exploration.run_with(Some(&checkpoint), || true, |_| ()).unwrap();
     let again = exploration.run_with(Some(&checkpoint), || true, |_| ()).unwrap_err();
     assert!(again.to_string().contains("there is a checkpoint already"));
-    let bounds = Bounds::parse::<IsrModel>("submit=2,controller_elect=1,tick").unwrap();
+    let bounds = Bounds::parse(&IsrModel::default(), "submit=2,controller_elect=1,tick").unwrap();
     let other = Exploration { bounds, ..exploration.clone() };
     assert!(refused(path, &other).contains(
         "bounds is submit=1,controller_elect=1,tick there, not submit=2,controller_elect=1,tick"
@@ -406,7 +407,7 @@ fn an_exploration_without_checks_is_not_clean() {
     let explored = explore(&nothing);
     assert!(explored.extent == Extent::Exhausted && !explored.is_clean());
     for empty in ["", ",,,", "write=0"] {
-        assert!(Bounds::parse::<IsrModel>(empty).is_err(), "{empty:?}");
+        assert!(Bounds::parse(&IsrModel::default(), empty).is_err(), "{empty:?}");
     }
 }
 

@@ -66,7 +66,7 @@ fn small(variant: Variant) -> IsrModel {
 }
 
 fn of_isr<'m>(model: &'m IsrModel, bounds: &str) -> Exploration<'m, IsrModel> {
-    let bounds = Bounds::parse::<IsrModel>(bounds).unwrap();
+    let bounds = Bounds::parse(&IsrModel::default(), bounds).unwrap();
     Exploration { bounds, second_phase: false, ..Exploration::of(model) }
 }
 

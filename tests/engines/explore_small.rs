@@ -23,7 +23,10 @@ static HARDENED: IsrModel = small(Variant::Hardened);
 static PUBLISHED: IsrModel = small(Variant::Published);
 
 fn exploration(model: &'static IsrModel, bounds: &str) -> Exploration<'static, IsrModel> {
-    Exploration { bounds: Bounds::parse::<IsrModel>(bounds).unwrap(), ..Exploration::of(model) }
+    Exploration {
+        bounds: Bounds::parse(&IsrModel::default(), bounds).unwrap(),
+        ..Exploration::of(model)
+    }
 }
 
 /// All that an exploration says.

@@ -16,8 +16,7 @@ fn verdicts_of_random_graphs_are_those_of_a_plain_search() {
     for seed in 0..20_000 {
         let model = Random::new(seed);
         let states =
-            StateGraph::new(&model, &Bounds::none::<Random>(), model.fairness(), &|_| true)
-                .unwrap();
+            StateGraph::new(&model, &Bounds::none(&model), model.fairness(), &|_| true).unwrap();
         for (promise, broken) in broken.iter_mut().enumerate() {
             let expected = model.is_broken(promise);
             match judge(&model, &states, promise) {
@@ -46,7 +45,7 @@ fn weak_fairness_is_not_enough() {
     let model = |strong| Random { steps: steps.clone(), first: 0, then: 4, initial: 1, strong };
     let is_kept = |model: &Random| {
         let states =
-            StateGraph::new(model, &Bounds::none::<Random>(), model.fairness(), &|_| true).unwrap();
+            StateGraph::new(model, &Bounds::none(model), model.fairness(), &|_| true).unwrap();
         assert_eq!(states.fairness[0].strength == Strength::Strong, model.strong == 1);
         matches!(judge(model, &states, 0), Judged::Kept)
     };
@@ -122,8 +121,7 @@ impl Liveness for Counter {
 #[test]
 fn a_bound_creates_no_lasso() {
     let states =
-        StateGraph::new(&Counter, &Bounds::none::<Counter>(), Counter.fairness(), &|_| true)
-            .unwrap();
+        StateGraph::new(&Counter, &Bounds::none(&Counter), Counter.fairness(), &|_| true).unwrap();
     assert_eq!((states.graph.len(), states.cut()), (10, 1));
     assert!(matches!(judge(&Counter, &states, 0), Judged::Kept));
 }

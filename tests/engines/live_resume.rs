@@ -24,7 +24,7 @@ fn hardened() -> IsrModel {
 }
 
 fn bounds() -> Bounds {
-    Bounds::parse::<IsrModel>(BOUNDS).unwrap()
+    Bounds::parse(&IsrModel::default(), BOUNDS).unwrap()
 }
 
 fn go_on_with<M: Liveness + Checked>(
@@ -118,7 +118,7 @@ fn damaged_and_foreign_checkpoints_are_refused() {
     go_on_with(&Checkpoint::write(path), (&model, &all), &|_| true).unwrap();
     let again = refused(Checkpoint::write(path), &model, &all);
     assert!(again.contains("there is a checkpoint already; continue it with --resume"));
-    let fewer = Bounds::parse::<IsrModel>("write+submit=1,tick").unwrap();
+    let fewer = Bounds::parse(&IsrModel::default(), "write+submit=1,tick").unwrap();
     let reason = format!("bounds is {BOUNDS} there, not write+submit=1,tick");
     assert!(refused(resume(), &model, &fewer).contains(&reason));
     let other = without(&model, "one-catch-up").unwrap();

@@ -45,7 +45,8 @@ fn violation(lab: &Lab) -> (String, Value) {
 
 fn explored(model: &impl Checked) -> Explored<AnyModel> {
     let model = AnyModel::new(model.for_exploration());
-    let bounds = Bounds::parse::<IsrModel>("write=2,crash_losing=1,restart,tick").unwrap();
+    let bounds =
+        Bounds::parse(&IsrModel::default(), "write=2,crash_losing=1,restart,tick").unwrap();
     Exploration { bounds, ..Exploration::of(&model) }.run(|| true, |_| ())
 }
 

@@ -124,7 +124,7 @@ fn allocations_do_not_grow_with_operations() {
 
 /// Allocations for each operation that an exploration applies.
 fn allocations_of_exploring<M: Checked>(model: &M, bounds: &str) -> f64 {
-    let bounds = Bounds::parse::<M>(bounds).unwrap();
+    let bounds = Bounds::parse(model, bounds).unwrap();
     let exploration = Exploration { bounds, second_phase: false, ..Exploration::of(model) };
     let pool = rayon::ThreadPoolBuilder::new().num_threads(1).build().unwrap();
     // An interrupted exploration is not audited; the audit keeps real states.
@@ -139,8 +139,10 @@ fn allocations_of_exploring<M: Checked>(model: &M, bounds: &str) -> f64 {
 
 #[test]
 fn exploring_allocates_for_many_operations_at_a_time() {
-    let kip =
-        allocations_of_exploring(&KipModel::of(Preset::Kip320), &KipModel::classes().join(","));
+    let kip = allocations_of_exploring(
+        &KipModel::of(Preset::Kip320),
+        &KipModel::of(Preset::Kip320).facts().classes.join(","),
+    );
     assert!(kip < 0.5, "{kip} allocations a transition");
     let mut model = IsrModel::default().for_exploration();
     model.settings.rules = Rules::of(Variant::Hardened);

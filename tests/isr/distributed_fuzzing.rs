@@ -2,7 +2,6 @@
 
 use crate::support::files::{files, project};
 use highwater::isr_distributed::{Broker, model, registration};
-use highwater::model::Checked;
 use highwater::nodes::Nodes;
 use highwater::run::Scenario;
 use highwater::scenario::ScenarioFile;

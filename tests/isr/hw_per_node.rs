@@ -15,7 +15,7 @@ fn partition(hw: Hw, reads: Reads) -> IsrModel {
 
 /// How many states there are, and how many operations the shortest violation takes.
 fn explored(model: &IsrModel, bounds: &str) -> (u64, Option<usize>) {
-    let bounds = Bounds::parse::<IsrModel>(bounds).unwrap();
+    let bounds = Bounds::parse(&IsrModel::default(), bounds).unwrap();
     let explored = Exploration { bounds, ..Exploration::of(model) }.run(|| true, |_| ());
     let first = explored.counterexamples.first().map(|one| one.scenario.operations.len());
     let extent = if first.is_none() { Extent::Exhausted } else { Extent::AtViolation };

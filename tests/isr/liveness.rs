@@ -15,7 +15,7 @@ use std::path::Path;
 
 fn with(mut model: IsrModel, parameters: &[(&str, i64)]) -> IsrModel {
     for &(name, value) in parameters {
-        let parameter = IsrModel::parameters().into_iter().find(|one| one.name() == name);
+        let parameter = IsrModel::default().parameters().into_iter().find(|one| one.name() == name);
         parameter.unwrap().set(&mut model, &value.into()).unwrap();
     }
     model.complete().unwrap();
@@ -48,7 +48,7 @@ fn disabling_a_progress_rule_violates_liveness() {
         ("lag-by-first-missing", "replicas-come-back", "write+submit,tick", &slow_network),
     ] {
         let settings = Settings { rules: Rules::of(Variant::Hardened), ..Settings::DEFAULTS };
-        let bounds = Bounds::parse::<IsrModel>(bounds).unwrap();
+        let bounds = Bounds::parse(&IsrModel::default(), bounds).unwrap();
         let hardened = with(IsrModel::of(settings).for_exploration(), parameters)
             .offering_classes(&|class| bounds.offers(class));
         let report = |model: &IsrModel| report(model, &bounds, &|_| true, &|_| true).unwrap();
@@ -84,14 +84,14 @@ fn the_common_prefix_can_be_omitted() {
         with(IsrModel::of(settings).for_exploration(), &parameters)
     };
     let hardened = of(Variant::Hardened);
-    let rules = IsrModel::rules().into_iter();
+    let rules = IsrModel::default().rules().into_iter();
     let ablated = rules.filter_map(|rule| without(&hardened, rule.name()).ok());
     let models: Vec<_> =
         [hardened.clone(), of(Variant::Published)].into_iter().chain(ablated).collect();
     assert!(models.len() > 20);
     let mut left_out = 0;
     for (model, operations) in models.iter().flat_map(|model| [(model, all), (model, no_losses)]) {
-        let bounds = Bounds::parse::<IsrModel>(operations).unwrap();
+        let bounds = Bounds::parse(&IsrModel::default(), operations).unwrap();
         let model = model.offering_classes(&|class| bounds.offers(class));
         let mut known = HashMap::new();
         for walk in 0..sized(25, 100) {

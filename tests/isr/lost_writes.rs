@@ -166,7 +166,8 @@ fn tally(seed: u64, range: std::ops::Range<u64>, selection: Selection) -> Tally 
 fn sequences(tally: &Tally, level: &str) -> [u64; 2] {
     ["sequences", "refusing_sequences"].map(|what| {
         let name = format!("gone.{level}.{what}");
-        let place = IsrModel::counted().iter().position(|counted| *counted == name);
+        let place =
+            IsrModel::default().run_facts().counted.iter().position(|counted| *counted == name);
         tally.counted[place.expect("it is counted")]
     })
 }

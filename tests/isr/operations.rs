@@ -2,7 +2,8 @@
 
 use highwater::invariants::{AckLevel, KeyId, NodeId, ReadLevel, ValueId};
 use highwater::isr::{IsrModel, Operation};
-use highwater::model::{Model, Operation as _};
+use highwater::model::Operation as _;
+use highwater_engine::search::shrink::Shrinking;
 use highwater_isr::Offers;
 
 const A: NodeId = NodeId::new(0);
@@ -90,7 +91,8 @@ fn another_node_is_named_and_nothing_else_changes() {
 fn keys_and_values_are_renumbered() {
     for ((operation, kind, _, [.., has_message, _]), (first, ..)) in all(4).into_iter().zip(all(0))
     {
-        let (_, renamed) = IsrModel::default().renamed(&[operation]);
+        let (_, renamed) =
+            (Shrinking::usual(&IsrModel::default()).renamed)(&IsrModel::default(), &[operation]);
         assert_eq!(renamed, [if has_message { operation } else { first }], "{kind}");
     }
 }
@@ -100,7 +102,8 @@ fn messages_are_renumbered() {
     for ((operation, kind, _, [.., has_message, _]), (first, ..)) in all(4).into_iter().zip(all(0))
     {
         let mut simpler = Vec::new();
-        IsrModel::simpler_operations(&operation, &mut simpler);
+        let model = &IsrModel::default();
+        (Shrinking::usual(model).simpler_operations)(model, &operation, &mut simpler);
         assert_eq!(simpler.contains(&first), has_message, "{kind}");
     }
 }

@@ -58,7 +58,7 @@ fn lists_have_only_the_models_own_rules() {
         ]
     );
     assert_eq!(listed("rules", "kip:320").len(), 6);
-    assert_eq!(listed("rules", "isr").len(), IsrModel::rules().len());
+    assert_eq!(listed("rules", "isr").len(), IsrModel::default().rules().len());
     assert_eq!(listed("invariants", "kip:async-isr"), ["valid-high-watermark"]);
     let of_kip = [
         "epoch-order",

@@ -9,7 +9,7 @@ use highwater::scenario::ScenarioFile;
 use highwater::strategy;
 use highwater_base::test_size::sized;
 use highwater_engine::model::without;
-use highwater_engine::search::shrink::{Shrinker, Target};
+use highwater_engine::search::shrink::{Shrinker, Shrinking, Target};
 use highwater_engine::search::{Source, Walk};
 use highwater_fuzzing::{Choices, Codec, fuzz};
 use highwater_kafka::kip::{AsyncIsrSettings, HwOver, KipSettings};
@@ -147,7 +147,9 @@ pub(super) fn shrinks<M: Checked>(model: &M) {
     let (walk, target) = failing.expect("a walk fails");
     let mut shrinker = Shrinker::new(target, || true);
     let case = shrinker.shrink(&walk).expect("it still fails");
-    let complexity = |scenario: &Scenario<M>| scenario.model.complexity(&scenario.operations);
+    let complexity = |scenario: &Scenario<M>| {
+        (Shrinking::usual(&scenario.model).complexity)(&scenario.model, &scenario.operations)
+    };
     let operations = &case.scenario.operations;
     assert!(operations.len() <= walk.operations.len());
     assert!(complexity(&case.scenario) <= complexity(&walk));

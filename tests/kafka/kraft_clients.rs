@@ -39,7 +39,7 @@ fn all_guarantees_to_clients_hold() {
     for (preset, change) in states.into_iter().skip(sized(2, 0)) {
         let mut model = with_clients(preset);
         change(&mut model.settings);
-        let explored = explore(&model, model.usual(), &Bounds::none::<KraftModel>());
+        let explored = explore(&model, model.usual(), &Bounds::none(&model));
         assert_eq!(explored.extent, Extent::Exhausted);
         assert!(explored.is_clean(), "{preset}");
         for name in ["committed-reads", "repeatable-reads", "end-never-goes-back"] {
@@ -57,11 +57,12 @@ fn each_rule_for_clients_is_needed() {
     let fence: Change = |it| it.fencings = 1;
     let alone: Change = |it| (it.fencings, it.values, it.min_isr) = (1, 2, 1);
     let fence_twice: Change = |it| (it.fencings, it.values) = (2, 2);
-    let all = Bounds::none::<KraftModel>();
+    let any = KraftModel::of(Preset::Kip966);
+    let all = Bounds::none(&any);
     // Reads do not affect producers, so this leaves them out.
     let reads = ["consumer_read", "list_offsets"];
-    let classes = KraftModel::classes().iter().filter(|class| !reads.contains(class));
-    let writes = Bounds::parse::<KraftModel>(&classes.copied().collect::<Vec<_>>().join(","));
+    let classes = any.facts().classes.iter().filter(|class| !reads.contains(class));
+    let writes = Bounds::parse(&any, &classes.copied().collect::<Vec<_>>().join(","));
     let writes = writes.unwrap();
     let expected = [
         ("reads-below-hw", "committed-reads", nothing, &all, 2),
@@ -99,7 +100,7 @@ fn elections_may_lose_writes_with_acks_1() {
     model.settings.fencings = 1;
     let selection = select(&model, "acks-1-survives-elections");
     assert!(model.usual().and(selection).is_empty());
-    let explored = explore(&model, selection, &Bounds::none::<KraftModel>());
+    let explored = explore(&model, selection, &Bounds::none(&model));
     assert_eq!(explored.counterexamples[0].scenario.operations.len(), 2);
 }
 

@@ -38,7 +38,7 @@ fn only_balanced_recovery_loses_nothing() {
             sized((Extent::Depth, false), (Extent::Exhausted, true)),
             "{downs:?}"
         );
-        let recoveries = KraftModel::classes().iter().position(|&one| one == "unclean_recovery");
+        let recoveries = balanced.facts().classes.iter().position(|&one| one == "unclean_recovery");
         assert!(explored.counts.applied[recoveries.unwrap()] > 0);
     }
 }

@@ -125,7 +125,7 @@ fn each_correction_of_a_published_protocol_is_described() {
         rest.split("\n## ").next().unwrap()
     };
     let published = IsrModel::default();
-    for rule in IsrModel::rules().iter().filter(|rule| rule.is_on(&published).is_none()) {
+    for rule in IsrModel::default().rules().iter().filter(|rule| rule.is_on(&published).is_none()) {
         row(section("ISR replication"), rule.name());
         scenario(&format!("hardened-without-{}", rule.name()));
     }
@@ -155,7 +155,7 @@ fn optional_invariants_are_those_that_the_page_names() {
 fn the_page_has_the_lengths_of_kafka_scenarios() {
     let page = read(KAFKA);
     let model = KraftModel::of(Preset::Kip966);
-    let rules = KraftModel::rules();
+    let rules = model.rules();
     for rule in rules.iter().filter(|rule| rule.is_on(&model) == Some(true)).map(Rule::name) {
         let steps = steps(&scenario(&format!("kraft-kip-966-without-{rule}")));
         // The last one has a paragraph of its own.

@@ -232,7 +232,7 @@ fn an_invariant_without_a_premise_does_not_pass() {
 fn a_lost_message_needs_a_retry_to_be_answered() {
     let verdict = |model: &Nodes<Server>, bounds| {
         let (model, bounds) =
-            (model.for_liveness().unwrap().0, Bounds::parse::<Nodes<Server>>(bounds).unwrap());
+            (model.for_liveness().unwrap().0, Bounds::parse(model, bounds).unwrap());
         live::report(&model, &bounds, &|_| true, &|_| true).unwrap().verdict()
     };
     let (with, without) =

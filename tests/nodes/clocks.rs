@@ -1,6 +1,5 @@
 //! Clocks stay within their bound and reach it, and timers follow them.
 
-use highwater::model::Checked;
 use highwater::{nodes::*, prelude::*};
 use highwater_base::dice::seeds;
 use highwater_engine::search::SequenceOptions;

@@ -325,7 +325,7 @@ fn a_panic_in_a_restart_is_a_violation_in_pictures_and_under_symmetry() {
         .without_reads()
         .symmetric();
     let (bounds, symmetries) =
-        (Bounds::parse::<Nodes<Store>>("crash=1").unwrap(), model.symmetries().unwrap());
+        (Bounds::parse(&model, "crash=1").unwrap(), model.symmetries().unwrap());
     let explored =
         Exploration { bounds, symmetries, ..Exploration::of(&model) }.run(|| true, |_| ());
     assert!(!explored.is_clean());

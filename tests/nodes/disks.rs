@@ -1,6 +1,5 @@
 //! Two files, failing writes, damage, and nodes that stop.
 
-use highwater::model::Checked;
 use highwater::run::Scenario;
 use highwater::{nodes::*, prelude::*};
 use highwater_base::dice::seeds;
@@ -103,7 +102,7 @@ fn after(model: &Nodes<Writer>, steps: &[Step]) -> Cluster<Writer> {
 
 /// All that the first node can start with after an offered fault of this name.
 fn found(model: &Nodes<Writer>, cluster: &Cluster<Writer>, fault: &str) -> BTreeSet<[u8; 2]> {
-    let model = model.offering_classes(&|class| Nodes::<Writer>::classes()[class.0] == fault);
+    let model = model.offering_classes(&|class| model.facts().classes[class.0] == fault);
     let faults = model.operations(cluster).into_iter().filter(|it| it.node() == Some(NODE));
     let restarted = |fault| {
         let mut cluster = cluster.clone();
@@ -184,7 +183,7 @@ fn the_others_must_serve_while_a_damaged_node_stops() {
 #[test]
 fn explorations_cover_files_and_errors() {
     let explored = |model: &Nodes<Writer>, bounds| {
-        let bounds = Bounds::parse::<Nodes<Writer>>(bounds).unwrap();
+        let bounds = Bounds::parse(model, bounds).unwrap();
         let model = model.offering_classes(&|class| bounds.offers(class));
         let explored = Exploration { bounds, ..Exploration::of(&model) }.run(|| true, |_| ());
         explored.is_clean().then(|| explored.distinct())

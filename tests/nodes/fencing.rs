@@ -266,9 +266,8 @@ fn the_first_violation_is_that_of_a_naive_check() {
 
 #[test]
 fn only_a_model_with_fencing_has_its_parameter() {
-    let has = |model: Nodes<Fickle>| {
-        model.own_parameters().iter().any(|it| it.name() == "further_epochs")
-    };
+    let has =
+        |model: Nodes<Fickle>| model.parameters().iter().any(|it| it.name() == "further_epochs");
     assert!(has(model(0, false)));
     assert!(!has(Nodes::new(2, Whims { seed: 0 }).with_log_invariants()));
 }

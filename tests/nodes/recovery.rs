@@ -1,6 +1,6 @@
 //! What a model may claim beyond the usual recovery.
 
-use highwater::model::{Checked, Model, Operation};
+use highwater::model::{Model, Operation};
 use highwater::run::Scenario;
 use highwater::{nodes::*, prelude::*};
 use highwater_base::dice::{Dice, seeds};
@@ -137,7 +137,7 @@ fn as_many_nodes_stay_down_as_claimed() {
 #[test]
 fn known_recoveries_change_no_verdict_and_no_count() {
     fn explored<N: Node>(model: &Nodes<N>, bounds: &str, keep_going: bool) -> Explored<Nodes<N>> {
-        let bounds = Bounds::parse::<Nodes<N>>(bounds).unwrap();
+        let bounds = Bounds::parse(model, bounds).unwrap();
         let model = &model.offering_classes(&|class| bounds.offers(class));
         Exploration { bounds, keep_going, ..Exploration::of(model) }.run(|| true, |_| ())
     }
@@ -175,7 +175,7 @@ fn load_and_failover_fail_exactly_where_the_protocol_does() {
         if dice.chance(1, 2) {
             model = model.with_log_invariants().catching_up_without_writes();
         }
-        let parameter = model.own_parameters().into_iter().find(|it| it.name() == "stress");
+        let parameter = model.parameters().into_iter().find(|it| it.name() == "stress");
         parameter.unwrap().set_text(&mut model, stress).unwrap();
         let source = Nodes::usual_sequences().source(&model, &SequenceOptions::default());
         let failures = source.draw(seed, seed % 2, Vec::new()).verdict().failures;
@@ -264,7 +264,7 @@ fn require_clean_under_load<N: Node<Config = Pushing> + Plain>(nodes: usize, ste
     let mut model = Nodes::<N>::new(nodes, Pushing { resends: false, when_busy: 0 })
         .without_reads()
         .serving_under_load();
-    let parameter = model.own_parameters().into_iter().find(|it| it.name() == "stress");
+    let parameter = model.parameters().into_iter().find(|it| it.name() == "stress");
     parameter.unwrap().set_text(&mut model, "load").unwrap();
     let steps = steps.iter().map(|step| Step::from_json(step).unwrap()).collect();
     let verdict = Scenario::new(model, steps).verdict();

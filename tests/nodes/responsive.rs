@@ -151,7 +151,7 @@ fn model(quirk: Quirk, case: &str) -> Nodes<Replica> {
         Nodes::new(3, Quirky { quirk: quirk as usize }).with_log_invariants().without_reads();
     let mut model =
         model.without_faults([Fault::PowerLoss]).surviving_one_way_faults().serving_under_load();
-    let parameter = model.own_parameters().into_iter().find(|it| it.name() == "stress").unwrap();
+    let parameter = model.parameters().into_iter().find(|it| it.name() == "stress").unwrap();
     parameter.set_text(&mut model, case).unwrap();
     assert_eq!(parameter.as_typed(&model), case);
     model

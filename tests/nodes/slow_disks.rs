@@ -1,6 +1,5 @@
 //! Scenes hold back a node's work in progress, so a search finds the bugs of a slow disk.
 
-use highwater::model::Checked;
 use highwater::{nodes::*, prelude::*};
 use highwater_base::dice::seeds;
 use highwater_engine::model::without;

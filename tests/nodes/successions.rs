@@ -1,7 +1,6 @@
 //! A search elects twice within one lease, so it finds a successor that forgets the lease.
 
 use highwater::invariants::{PropertyId, Selection};
-use highwater::model::Checked;
 use highwater::{nodes::*, prelude::*};
 use highwater_base::dice::seeds;
 use highwater_engine::model::without;

@@ -1,6 +1,6 @@
 //! A search draws the declared values of options, and names the options that it leaves alone.
 
-use highwater::model::{BadParameter, Checked};
+use highwater::model::BadParameter;
 use highwater::run::Phase;
 use highwater::{nodes::*, prelude::*};
 use highwater_engine::model::Fixed;
@@ -127,7 +127,7 @@ fn unclaimed_disk_faults_are_named() {
 fn shrinking_keeps_only_the_values_that_matter() {
     let mut model = model().varying("batch", [8]).varying("spare", [7]);
     for (name, value) in [("batch", "8"), ("window", "5"), ("spare", "7")] {
-        let parameter = Nodes::parameters().into_iter().find(|it| it.name() == name).unwrap();
+        let parameter = model.parameters().into_iter().find(|it| it.name() == name).unwrap();
         parameter.set_text(&mut model, value).unwrap();
     }
     let write = Step::Write { node: Id::new(0), value: Value::new(0), choice: 0 };

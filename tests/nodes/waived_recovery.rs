@@ -5,6 +5,7 @@ use highwater::model::Checked;
 use highwater::run::Scenario;
 use highwater::{nodes::*, prelude::*};
 use highwater_engine::search::SequenceOptions;
+use highwater_engine::search::shrink::Shrinking;
 use std::time::Duration;
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -217,8 +218,10 @@ fn replicas_need_all_values_but_not_the_latest_blank_entry() {
 
 #[test]
 fn clients_wait_for_a_long_timer_only_if_they_must() {
-    let steps =
-        |timer| model(Quirk::ServesAfter(timer)).written_out_recovery_after(0, &[], None).len();
+    let steps = |timer| {
+        let run = Scenario::new(model(Quirk::ServesAfter(timer)), Vec::new());
+        (Shrinking::usual(&run.model).written_out_recovery)(&run, None).len()
+    };
     assert!(5 * steps("tick") < steps("minute"), "{} against {}", steps("tick"), steps("minute"));
     assert_eq!(violated(model(Quirk::ServesAfter("minute")), &[]), CLEAN);
 }

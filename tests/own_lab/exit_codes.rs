@@ -70,7 +70,7 @@ impl<const IS_CLASHING: bool> Model for Dead<IS_CLASHING> {
         "dead"
     }
 
-    fn parameters() -> Vec<Parameter<Self>> {
+    fn parameters(&self) -> Vec<Parameter<Self>> {
         let name = if IS_CLASHING { "threads" } else { "size" };
         vec![Parameter::new(name, "How large", |_| 1.into(), |_, _| Ok(()))]
     }

@@ -192,7 +192,7 @@ fn liveness_checks_agree_with_the_reference() {
             (table.nodes, table.values) = (1, 2);
         }
         let options = Options::random(&table, dice);
-        let bounds = Bounds::none::<Table>();
+        let bounds = Bounds::none(&table);
         let check = |checkpoint, go_on: &(dyn Fn(usize) -> bool + Sync)| {
             let report = || live::report_with(checkpoint, &table, &bounds, &|_| true, go_on);
             options::on_threads(options.threads, report)

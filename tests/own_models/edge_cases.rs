@@ -30,7 +30,7 @@ impl Model for Road {
     type Operation = ();
     type Answer = ();
 
-    fn parameters() -> Vec<Parameter<Self>> {
+    fn parameters(&self) -> Vec<Parameter<Self>> {
         vec![Parameter::number("starts", "Where it may start", 0..=u32::MAX, |it: &mut Self| {
             &mut it.starts
         })]
@@ -171,7 +171,7 @@ fn kinds_have_the_names_of_serde() {
     for (operations, verdict) in
         [("Rise,Fall", "violated"), ("Rise", "exhausted"), ("Fall", "violated")]
     {
-        let bounds = Bounds::parse::<House>(operations).unwrap();
+        let bounds = Bounds::parse(&House, operations).unwrap();
         let exploration = Exploration { bounds, ..Exploration::of(&House) };
         let explored = exploration.run(|| true, |_| ());
         let report = ExploreReport::of(&exploration, &explored, false);

@@ -1,6 +1,6 @@
 //! Engines refuse faulty models at the start, and name the fault.
 
-use highwater::model::{Identity, Words};
+use highwater::model::{Facts, Identity, Words};
 use highwater::prelude::*;
 use highwater_engine::explore::obstacle;
 use highwater_engine::model::flaw;
@@ -30,13 +30,13 @@ impl<const WHAT: char> Model for Flawed<WHAT> {
         Outcome::Applied(())
     }
 
-    fn parameters() -> Vec<Parameter<Self>> {
+    fn parameters(&self) -> Vec<Parameter<Self>> {
         let one = || Parameter::new("size", "How large", |_| 1.into(), |_, _| Ok(()));
         if WHAT == 'o' { vec![one(), one()] } else { vec![one()] }
     }
 
-    fn branches() -> &'static [&'static str] {
-        if WHAT == 'b' { &["same"; 65] } else { &[] }
+    fn facts(&self) -> Facts {
+        Facts { branches: if WHAT == 'b' { &["same"; 65] } else { &[] }, ..Facts::of::<Self>() }
     }
 }
 

@@ -6,7 +6,7 @@ use highwater::nodes::Nodes;
 use highwater::system::Real;
 use highwater_base::test_size::sized;
 use highwater_engine::model::Fixed;
-use highwater_engine::search::{Campaign, SequenceOptions};
+use highwater_engine::search::{Campaign, SequenceOptions, Sequences};
 use highwater_tests::campaign::campaign;
 use own_models::real::{self, Call, EXECUTED, Holder, Running, SOUND};
 use serde_json::{Value, json};
@@ -15,7 +15,7 @@ use std::collections::BTreeSet;
 #[test]
 fn a_search_executes_each_sequence_once() {
     let model = Real::<Running>::new(SOUND);
-    let source = Real::usual_sequences().source(&model, &SequenceOptions::default());
+    let source = Sequences::usual(&model).source(&model, &SequenceOptions::default());
     let campaign = Campaign { range: 100..200, ..campaign(&source, 200, model.usual()) };
     rayon::ThreadPoolBuilder::new().num_threads(1).build().unwrap().install(|| {
         let operations = campaign.run::<Real<Running>>(|| true, |_| ()).tally.operations;
@@ -100,7 +100,7 @@ fn a_given_seed_is_that_of_every_finding() {
 #[test]
 fn a_fixed_number_of_nodes_is_not_drawn() {
     let model = Nodes::<Holder>::replayed(3, real::one_copy().config().clone()).with_sizes_from(1);
-    let nodes = &Nodes::<Holder>::parameters()[0];
+    let nodes = &model.parameters()[0];
     let sizes = |fixed| {
         let sequences = Nodes::usual_sequences().fixing(fixed);
         let source = sequences.source(&model, &SequenceOptions::default());

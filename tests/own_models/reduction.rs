@@ -165,7 +165,7 @@ fn compare_random_models(seed: u8) {
             let mut exploration = Exploration::of(&model);
             if let Some(bound) = bound {
                 exploration.bounds =
-                    Bounds::parse::<Variables>(&format!("{}={bound}", Variables::classes()[0]))
+                    Bounds::parse(&model, &format!("{}={bound}", model.facts().classes[0]))
                         .unwrap();
             }
             let [full, reduced] = both(&exploration);

@@ -3,6 +3,7 @@
 use highwater::model::{Checked, Identity, Words};
 use highwater::panel::{Panel, Story};
 use highwater::prelude::*;
+use highwater_engine::search::shrink::Shrinking;
 use std::collections::BTreeSet;
 
 operations! {
@@ -91,7 +92,7 @@ const ABLE: Able = Able { nodes: 2, count_once: true };
 fn abilities<M: Checked<Operation = Step, State = (u8, u8)>>(model: &M) -> [usize; 5] {
     let step = Step::Deliver { nodes: [1, 2].into() };
     let (mut simpler, mut words, mut panel) = (Vec::new(), Words::default(), Panel::default());
-    M::simpler_operations(&step, &mut simpler);
+    (Shrinking::usual(model).simpler_operations)(model, &step, &mut simpler);
     model.identify_future(&(1, 2), &mut words);
     model.draw(&(1, 2), &mut panel);
     let footprint = model.footprint(&(1, 2), &step);
@@ -113,7 +114,7 @@ fn optional_traits_are_noticed() {
 
 #[test]
 fn fields_are_parameters_and_rules() {
-    let (parameters, rules) = (Able::parameters(), Able::rules());
+    let (parameters, rules) = (ABLE.parameters(), ABLE.rules());
     let named: Vec<_> = parameters.iter().map(|one| (one.name(), one.help())).collect();
     assert_eq!(named, [("nodes", "The number of nodes that there are")]);
     let named: Vec<_> = rules.iter().map(|one| (one.name(), one.statement())).collect();

@@ -1,7 +1,7 @@
 //! `isr:distributed` beside broken links.
 
 use crate::support::command::{Folder, Printed, run};
-use highwater::model::{Checked, Model};
+use highwater::model::Model;
 use highwater::nodes::Nodes;
 use highwater_base::test_size::sized;
 use highwater_engine::search::SequenceOptions;
@@ -125,7 +125,7 @@ fn a_long_search_keeps_drawing_each_broken_link() {
     let model = highwater::isr_distributed::model();
     let options = SequenceOptions { operations: 1..=1, ..SequenceOptions::default() };
     let source = Nodes::usual_sequences().source(&model, &options);
-    let stress = model.own_parameters().into_iter().find(|it| it.name() == "stress").unwrap();
+    let stress = model.parameters().into_iter().find(|it| it.name() == "stress").unwrap();
     let mut faults = BTreeSet::new();
     for sequence in 256..2048 {
         let case = stress.as_typed(&source.draw(0, sequence, Vec::new()).model);

@@ -2,7 +2,7 @@
 
 use crate::support::command::{Folder, Printed, run};
 use crate::support::files::project;
-use highwater::model::{Checked, Model};
+use highwater::model::Model;
 use highwater::nodes::Nodes;
 use highwater_engine::search::SequenceOptions;
 
@@ -57,7 +57,7 @@ fn some_runs_end_with_a_write_whose_joiner_has_died() {
     let model = highwater::isr_distributed::model();
     let options = SequenceOptions { operations: 1..=1, ..SequenceOptions::default() };
     let source = Nodes::usual_sequences().source(&model, &options);
-    let stress = model.own_parameters().into_iter().find(|it| it.name() == "stress").unwrap();
+    let stress = model.parameters().into_iter().find(|it| it.name() == "stress").unwrap();
     let has_case = |&sequence: &u64| {
         let case = stress.get(&source.draw(0, sequence, Vec::new()).model).to_string();
         case.contains(",heal,writes-") && case.contains(",write,no-clients")

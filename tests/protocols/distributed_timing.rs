@@ -2,7 +2,7 @@
 
 use crate::support::command::{Printed, run};
 use highwater::isr_distributed::{Broker, model};
-use highwater::model::{Checked, Model, Operation};
+use highwater::model::{Model, Operation};
 use highwater::nodes::{Cluster, Id, LogNode, LogView, Nodes, Step};
 use highwater::run::Scenario;
 use highwater_base::test_size::sized;
@@ -29,7 +29,7 @@ fn revision_2() -> Nodes<Broker> {
 
 fn with(mut model: Nodes<Broker>, parameters: &str) -> Nodes<Broker> {
     for (name, value) in parameters.split(' ').map(|it| it.split_once('=').unwrap()) {
-        let parameter = model.own_parameters().into_iter().find(|it| it.name() == name);
+        let parameter = model.parameters().into_iter().find(|it| it.name() == name);
         parameter.unwrap().set_text(&mut model, value).unwrap();
     }
     model
@@ -75,7 +75,7 @@ fn without_time(step: &Step) -> Step {
 
 /// As in a proof.
 fn with_any_silence(mut model: Nodes<Broker>) -> Nodes<Broker> {
-    let parameter = model.own_parameters().into_iter().find(|it| it.name() == "any_silence");
+    let parameter = model.parameters().into_iter().find(|it| it.name() == "any_silence");
     parameter.unwrap().set(&mut model, &true.into()).unwrap();
     model
 }

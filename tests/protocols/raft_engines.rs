@@ -52,7 +52,7 @@ fn each_guarantee_fails_without_its_rule() {
     for (promise, rule, bounds, operations) in PLANTED.into_iter().take(sized(5, 7)) {
         let explore = |model: &RaftModel| {
             let exploration = Exploration {
-                bounds: Bounds::parse::<RaftModel>(bounds).unwrap(),
+                bounds: Bounds::parse(&RaftModel::default(), bounds).unwrap(),
                 selection: Selection::only(property_named(model, promise).unwrap()),
                 ..Exploration::of(model)
             };
@@ -79,7 +79,7 @@ fn hardened_is_clean_in_every_state_within_bounds() {
     .take(sized(1, 3))
     {
         let model = hardened();
-        let bounds = Bounds::parse::<RaftModel>(bounds).unwrap();
+        let bounds = Bounds::parse(&RaftModel::default(), bounds).unwrap();
         let explored = Exploration { bounds, ..Exploration::of(&model) }.run(|| true, |_| ());
         assert!(explored.counterexamples.is_empty(), "{:?}", explored.counterexamples);
         assert_eq!(explored.extent, Extent::Exhausted);

@@ -2,7 +2,7 @@
 
 use highwater::model::Checked;
 use highwater::prelude::*;
-use highwater_engine::run::Run;
+use highwater_engine::run::{Run, can_violate};
 
 model! {
     /// Opens after a code, and jams at the first wrong digit. So random walks hardly ever open it.
@@ -37,7 +37,7 @@ impl StateMachine for Lock {
 fn is_opened(digits: u16) -> bool {
     let lock = Lock { digits };
     let run = Run::new(&lock, 0, lock.usual());
-    lock.can_violate(run.state(), run.ghost(), lock.properties().first().copied())
+    can_violate(&lock, run.state(), run.ghost(), lock.properties().first().copied())
 }
 
 #[test]

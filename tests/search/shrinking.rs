@@ -2,10 +2,9 @@
 
 use highwater::invariants::{InvariantId, Selection};
 use highwater::isr::IsrModel;
-use highwater::model::Model;
 use highwater::run::{Failure, Phase, Scenario, run};
 use highwater_engine::search::Source;
-use highwater_engine::search::shrink::{Case, Shrinker, Target};
+use highwater_engine::search::shrink::{Case, Shrinker, Shrinking, Target};
 use highwater_isr::Generator;
 
 /// The first sequences of 200 operations that violate `invariant` while operations are applied.
@@ -70,19 +69,20 @@ fn interrupted_shrinking_keeps_the_best_result() {
 #[test]
 fn simpler_candidates_are_simpler() {
     let generator = Generator::default();
-    let (mut simpler, mut simpler_models) = (Vec::new(), Vec::new());
+    let Shrinking { complexity, simpler_operations, simpler_models, .. } =
+        Shrinking::usual(&IsrModel::default());
+    let mut simpler = Vec::new();
     for index in 0..500 {
         let Scenario { model, operations, .. } = Source::draw(&generator, 5, index, Vec::new());
         for operation in operations {
-            IsrModel::simpler_operations(&operation, &mut simpler);
-            let complexity = model.complexity(&[operation]);
+            simpler_operations(&model, &operation, &mut simpler);
+            let before = complexity(&model, &[operation]);
             for other in simpler.drain(..) {
-                assert!(model.complexity(&[other]) < complexity, "{operation:?} {other:?}");
+                assert!(complexity(&model, &[other]) < before, "{operation:?} {other:?}");
             }
         }
-        model.simpler(&mut simpler_models);
-        for other in simpler_models.drain(..) {
-            assert!(other.complexity(&[]) < model.complexity(&[]), "{:?}", other.settings);
+        for other in simpler_models(&model) {
+            assert!(complexity(&other, &[]) < complexity(&model, &[]), "{:?}", other.settings);
         }
     }
 }

@@ -66,7 +66,7 @@ fn search_for<M: Checked>(content: &ScenarioFile<M>, usual: &M) -> Option<Vec<St
         format!("--without={}", rules.join(",")),
         format!("--invariant={}", property.name()),
     ];
-    for parameter in model.own_parameters() {
+    for parameter in model.parameters() {
         if parameter.scope() == Scope::Model && parameter.get(model) != parameter.get(usual) {
             options.push(format!("--{}={}", parameter.option(), parameter.as_typed(model)));
         }

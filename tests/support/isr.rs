@@ -71,7 +71,7 @@ pub fn scenario(variant: &str, operations: &str) -> ScenarioFile<IsrModel> {
 pub fn without_each_rule(variant: Variant) -> Vec<(&'static str, Rules)> {
     let mut model = IsrModel::default();
     model.settings.rules = Rules::of(variant);
-    let rules = IsrModel::rules();
+    let rules = IsrModel::default().rules();
     rules.iter().map(|rule| (rule.name(), rule.taken_from(&model).settings.rules)).collect()
 }
 

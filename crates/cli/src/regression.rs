@@ -18,13 +18,14 @@ use crate::report::Finding;
 use highwater_base::input;
 use highwater_base::text::{published, shell_quoted, typed};
 use highwater_engine::live::Hunt;
-use highwater_engine::model::{Checked, Model, Scope};
+use highwater_engine::model::{Model, Scope};
 use highwater_engine::result::{Cause, CheckResult, Gap};
 use highwater_engine::run::{NO_PANIC, Scenario};
 use highwater_engine::scenario::{Expectation, Found, text_in};
 use highwater_engine::search::shrink::{Shrinker, Target};
 use highwater_engine::search::{Sequences, Source};
 use highwater_registry::any::{AnyModel, AnyOperation};
+use highwater_registry::similar::SimilarRuns;
 use highwater_render::Picture;
 use highwater_types::{PropertyId, Selection};
 use search::{Effort, SearchResult};
@@ -87,7 +88,12 @@ impl Source<AnyModel> for Similar {
     /// The first is the saved run itself, for the liveness properties, which a replay does not check.
     fn draw(&self, _seed: u64, index: u64, _buffer: Vec<AnyOperation>) -> Scenario<AnyModel> {
         let Scenario { model, start, operations } = &self.0;
-        if index == 0 { self.0.clone() } else { self.0.with(model.near(*start, operations, index)) }
+        let near = SimilarRuns::usual(model).near;
+        if index == 0 {
+            self.0.clone()
+        } else {
+            self.0.with(near(model, (*start, operations), index))
+        }
     }
 }
 
@@ -279,7 +285,7 @@ fn save_moved(
 fn renewal(file: &AnyScenario, property: PropertyId, path: &Path) -> String {
     let model = &file.scenario.model;
     let parameters = model
-        .own_parameters()
+        .parameters()
         .into_iter()
         .filter(|one| one.scope() == Scope::Model && one.is_told(model));
     let options: String = parameters

@@ -55,15 +55,6 @@ pub struct KindOfTests {
     pub limits: Vec<String>,
 }
 
-/// What a model says about one whole run.
-#[derive(Clone, Debug, Default)]
-pub struct Remarks {
-    /// The checks that the run has skipped.
-    pub unjudged: Vec<Gap>,
-    /// How to rule out a fault of the run that the model has only by default.
-    pub advice: Option<String>,
-}
-
 /// The groups of counters of nodes that have the number of sequences in which each fault has happened, in which each of
 /// an operator's commands was given, and in which it had an effect.
 pub const FAULTS_HAPPENED: &str = "faults_happened";

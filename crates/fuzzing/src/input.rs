@@ -3,6 +3,7 @@
 use crate::Codec;
 use highwater_engine::model::Checked;
 use highwater_engine::run::{Scenario, caught};
+use highwater_engine::search::shrink::Shrinking;
 
 /// The bytes of `scenario`, and the scenario that a fuzz target of `model` makes of them.
 ///
@@ -16,7 +17,8 @@ pub fn as_input<M: Checked>(
     let converted = caught(|| {
         let bytes = codec.encode(scenario).or_else(|reason| {
             // Models offer values in order, and removing an operation leaves a gap.
-            let (model, operations) = scenario.model.renamed(&scenario.operations);
+            let (model, operations) =
+                (Shrinking::usual(&scenario.model).renamed)(&scenario.model, &scenario.operations);
             codec.encode(&Scenario { model, start: scenario.start, operations }).map_err(|_| reason)
         })?;
         let decoded = codec.decode(model, &bytes)?;

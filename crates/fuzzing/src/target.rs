@@ -3,6 +3,7 @@
 use crate::report::report;
 use crate::{Bug, Fuzzed, variant};
 use highwater_base::text::call_program;
+use highwater_engine::bytes::usual_codec;
 use highwater_engine::model::{Aftermath, Checked};
 use highwater_engine::run::{RunBuffers, Scenario, run_within};
 
@@ -15,7 +16,7 @@ use highwater_engine::run::{RunBuffers, Scenario, run_within};
 pub fn check<M: Checked>(model: &M, bytes: &[u8]) {
     // The fuzz target is a separate program. Suggested commands must name the model's program.
     call_program(model.name(), "cargo run --release --");
-    if let Ok(scenario) = M::usual_codec().decode(&variant(model), bytes)
+    if let Ok(scenario) = usual_codec(model).decode(&variant(model), bytes)
         && let Err(bug) = fuzz(scenario)
     {
         panic!("{bug}");

@@ -11,7 +11,7 @@
 //! #     type Operation = i8;
 //! #     type Answer = ();
 //! #
-//! #     fn parameters() -> Vec<Parameter<Self>> {
+//! #     fn parameters(&self) -> Vec<Parameter<Self>> {
 //! #         vec![Parameter::number("limit", "How far it may count", 0..=99, |it: &mut Self| &mut it.limit)]
 //! #     }
 //! #

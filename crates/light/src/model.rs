@@ -37,6 +37,7 @@
 //! ```
 
 pub use highwater_engine::model::{
-    BadOperation, BadParameter, Checked, Class, Footprint, Identity, Kind, Model, Operation,
-    Outcome, Parameter, Places, Rule, Scope, Words,
+    BadOperation, BadParameter, Capabilities, Checked, Class, Facts, Footprint, Identity, Kind,
+    LaterPhase, Model, Operation, Outcome, Parameter, Places, Rule, RunFacts, Scope, Words,
 };
+pub use highwater_engine::search::shrink::Shrinking;

@@ -46,7 +46,7 @@ fn run(Invocation { source, arguments }: Invocation) -> Result<ExitCode, String>
     let model = if is_built_in { model.built_in() } else { model };
     // A night checks the program as it is shipped. Only a declared workaround may hide a bug.
     let strict = model
-        .own_rules()
+        .rules()
         .iter()
         .filter(|it| it.is_workaround())
         .fold(model.clone(), |it, rule| with_rule(&it, rule.name()).unwrap_or(it));

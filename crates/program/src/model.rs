@@ -87,7 +87,7 @@ pub(crate) fn of(hello: &Hello) -> Result<Nodes<Remote>, String> {
         return Err(format!("invariants: the name {} is taken", twice.name()));
     }
     if let Some(faults) = &hello.faults {
-        for parameter in Nodes::parameters().iter().filter(|it| it.name() == "faults") {
+        for parameter in model.parameters().iter().filter(|it| it.name() == "faults") {
             parameter.set_text(&mut model, faults).map_err(|why| format!("faults: {why}"))?;
         }
     }

@@ -2,10 +2,14 @@
 //! [`any::AnyModel`] erases its type.
 
 pub mod any;
+pub mod options;
 pub mod plan;
+pub mod proof;
+pub mod similar;
 
 use crate::any::{AnyCodec, AnyModel};
 use crate::plan::{Plan, Playable, Unplayable, by_operations};
+use highwater_engine::bytes::usual_codec;
 use highwater_engine::explore::{Bounds, Checkpoint};
 use highwater_engine::live::{self, Ended, Hunt, Hunted, LiveReport, Liveness};
 use highwater_engine::model::Checked;
@@ -26,6 +30,9 @@ pub type Conform = fn(&Path, &GoldenFile, &(dyn Fn() + Sync)) -> Result<Conforma
 
 /// Returns the names of the fairness conditions.
 type FairnessNames<M> = dyn Fn(&M) -> Vec<String> + Send + Sync;
+
+/// Returns the default configuration and bounds of liveness checks.
+type ForLiveness<M> = dyn Fn(&M) -> Option<(M, &'static str)> + Send + Sync;
 
 /// Writes the trace of a run.
 type RecordTrace<M> = dyn Fn(&Scenario<M>, Selection) -> String + Send + Sync;
@@ -60,6 +67,8 @@ type MakePlan<M> = dyn Fn(&Scenario<M>) -> Result<Plan, Unplayable> + Send + Syn
 
 /// The liveness checks of a model.
 pub struct LivenessChecks<M: Checked> {
+    /// [`Liveness::for_liveness`].
+    pub usual: Box<ForLiveness<M>>,
     /// Returns the names of the fairness conditions.
     pub fairness: Box<FairnessNames<M>>,
     /// Checks all liveness properties.
@@ -127,17 +136,17 @@ impl<M: Checked> Registration<M> {
     pub fn new(model: M) -> Self {
         Self {
             strict: model.clone(),
-            model,
             statement: String::new(),
             family: "",
             variants: &[],
-            sequences: M::usual_sequences(),
-            codec: M::usual_codec(),
+            sequences: Sequences::usual(&model),
+            codec: usual_codec(&model),
             targets: &[],
             living: None,
             tracing: None,
             plan: None,
             golden: None,
+            model,
         }
     }
 
@@ -195,6 +204,7 @@ impl<M: Checked> Registration<M> {
         M: Liveness,
     {
         let checks = LivenessChecks {
+            usual: Box::new(M::for_liveness),
             fairness: Box::new(|model: &M| live::names_of(&model.fairness())),
             report: Box::new(live::report_with::<M>),
             hunt: Box::new(|model: &M, sequences: &Sequences<M>, hunt, is_fair, proceed| {
@@ -244,7 +254,12 @@ impl<M: Checked> Registration<M> {
     pub fn into_any(self) -> Registration<AnyModel> {
         let Self { model, strict, sequences, codec, living, tracing, plan, .. } = self;
         let living =
-            living.map(|LivenessChecks { fairness, report, hunt }| LivenessChecks::<AnyModel> {
+            living.map(|LivenessChecks { usual, fairness, report, hunt }| LivenessChecks::<
+                AnyModel,
+            > {
+                usual: Box::new(move |model| {
+                    usual(model.of::<M>()).map(|(model, bounds)| (AnyModel::new(model), bounds))
+                }),
                 fairness: Box::new(move |model| fairness(model.of::<M>())),
                 report: Box::new(move |checkpoint, model, bounds, is_fair, proceed| {
                     report(checkpoint, model.of::<M>(), bounds, is_fair, proceed)

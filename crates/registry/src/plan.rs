@@ -354,7 +354,7 @@ pub(crate) fn by_operations<M: Checked>(scenario: &Scenario<M>) -> Plan {
         ..Stage::default()
     });
     let begin = Stage { words: STARTS.into(), ..Stage::default() };
-    let parameters = model.own_parameters().into_iter();
+    let parameters = model.parameters().into_iter();
     let settings = parameters.map(|one| (one.name().to_owned(), one.get(model)));
     Plan {
         nodes: Vec::new(),

@@ -1,6 +1,6 @@
 //! Facts about a whole run of nodes.
 
-use crate::Picture;
+use crate::{Annotations, Picture};
 use highwater_engine::model::Checked;
 use highwater_engine::run::Failure;
 use serde::Serialize;
@@ -18,19 +18,21 @@ pub(crate) struct Captions {
 impl Captions {
     pub(crate) fn of<M: Checked>(
         model: &M,
+        annotations: &Annotations<M>,
         configuration: &[(String, String)],
         first: Option<&Failure>,
         on_faults: Option<String>,
     ) -> Self {
-        let defaults = model.headings_at_defaults();
+        let defaults = (annotations.headings_at_defaults)(model);
         let settings = configuration.iter().filter(|(name, _)| !defaults.contains(name));
         let settings: Vec<_> = settings.map(|(name, value)| format!("{name} {value}")).collect();
-        let advice = first.map(|it| [model.advice(&it.violation.evidence), on_faults]);
+        let advice =
+            first.map(|it| [(annotations.advice)(model, &it.violation.evidence), on_faults]);
         let advice: Vec<_> = advice.into_iter().flatten().flatten().collect();
         Self {
             settings: settings.join(", "),
             advice: (!advice.is_empty()).then(|| advice.join("\n")),
-            counts_from_zero: model.counts_from_zero(),
+            counts_from_zero: annotations.counts_from_zero,
         }
     }
 }

@@ -1,8 +1,8 @@
 //! What a debugger would show of a counterexample that no rule explains: the fields that its last steps change, and the
 //! disks of the nodes that crash.
 
-use crate::Picture;
 use crate::remarks::Remark;
+use crate::{Annotations, Picture};
 use highwater_base::debug_text::{changes_of, outline};
 use highwater_engine::model::Checked;
 use highwater_engine::panel::{EventKind, Look, Story, event_kinds};
@@ -26,6 +26,7 @@ impl Picture {
     pub(super) fn fields<M: Checked>(
         &self,
         scenario: &Scenario<M>,
+        annotations: &Annotations<M>,
         steps: usize,
     ) -> Option<Vec<Remark>> {
         let (model, story) = (&scenario.model, &mut Story::default());
@@ -37,7 +38,11 @@ impl Picture {
         for operation in &scenario.operations[..steps] {
             let (step, _, before, after) = moments.step()?;
             let texts = |state: &M::State| {
-                if step + STEPS_MAX > steps { model.actor_states(state) } else { Vec::new() }
+                if step + STEPS_MAX > steps {
+                    (annotations.actor_states)(model, state)
+                } else {
+                    Vec::new()
+                }
             };
             let old = texts(&state);
             model.tell(&mut state, operation, story);

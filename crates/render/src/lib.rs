@@ -3,6 +3,7 @@
 //! All formats are made from a [`Picture`], which uses only the types in [`highwater_engine::panel`].
 
 mod actor_text;
+mod annotations;
 mod captions;
 mod deliveries;
 mod fields;
@@ -27,6 +28,7 @@ mod vocabulary;
 mod wrap;
 
 #[doc(hidden)]
+pub use annotations::{Annotations, Remarks};
 pub use highwater_base::page::{document, escaped};
 #[doc(hidden)]
 pub use html::{Index, IndexEntry, walking_page};

@@ -1,21 +1,21 @@
 //! Records a run for its picture. The operations are applied to two copies of the state: one is checked, the other
 //! reports events.
 
-use crate::LogId;
 use crate::captions::Captions;
 use crate::logs::Logs;
 use crate::parts::{Event, NoticePicture, PICTURE_FORMAT, Picture, Step, ViolationPicture};
 use crate::state::{ActorState, Change, State};
+use crate::{Annotations, LogId, Remarks};
 use highwater_base::text::{lasting, published};
 use highwater_base::{sort, stop};
-use highwater_engine::model::{Aftermath, Checked, Model, Outcome, Scope};
+use highwater_engine::model::{Aftermath, Capability, Checked, Model, Outcome, Scope};
 use highwater_engine::panel::{self, EventKind, Notice, Notices, Panel, Story};
 use highwater_engine::result::{self, Cause, Gap};
 use highwater_engine::run::{
     self, Failure, NO_PANIC, Phase, Run, Verdict, careful_if_it_panics, caught,
 };
 use highwater_engine::scenario::{Expectation, ScenarioFile};
-use highwater_engine::test_scope::{Method, Remarks};
+use highwater_engine::test_scope::Method;
 use highwater_types::{Fact, NodeId, PropertyId, Selection};
 use serde_json::value::{RawValue, to_raw_value};
 use std::collections::HashMap;
@@ -112,7 +112,7 @@ fn record<M: Checked>(
                 model.take_over(state);
             }
         }
-        let resolved = model.resolved(run.state(), operation);
+        let resolved = run::resolved(model, run.state(), operation);
         let exact = resolved.as_ref().filter(|_| scenario.operations.len() <= EXACT_MAX);
         is_inexact |= exact.is_some_and(|exact| exact != operation);
         let outcome = run.apply(operation);
@@ -131,9 +131,8 @@ fn record<M: Checked>(
         };
         recorder.add(first, step, &run, Phase::Operations);
     }
-    let phases = model.run_facts();
-    if phases.has_second_phase && shown.later_phases.is_some() {
-        let [settling, recovery] = phases.phases;
+    let annotations = Annotations::of(model);
+    if let Some([settling, recovery]) = shown.later_phases.and(model.run_facts().later_phases) {
         for (phase, words) in [(Phase::Quiescence, settling), (Phase::Recovery, recovery)] {
             if run.is_halted() {
                 break;
@@ -147,10 +146,10 @@ fn record<M: Checked>(
                 // Its events would need the whole phase.
                 traced = None;
             }
-            if let Some(state) =
-                traced.as_ref().filter(|_| model.has_nodes() && is_stalled(run.failures()))
+            if let (Some(state), Some(annotations)) = (&traced, &annotations)
+                && is_stalled(run.failures())
             {
-                let _ = caught(|| model.tell_stall(state, &mut recorder.story));
+                let _ = caught(|| (annotations.tell_stall)(model, state, &mut recorder.story));
             } else if let Some(state) = &mut traced {
                 let tell =
                     if phase == Phase::Recovery { M::tell_recovery } else { M::tell_settling };
@@ -161,7 +160,7 @@ fn record<M: Checked>(
             recorder.add(first, step, &run, phase);
         }
     }
-    let remarks = model.remarks(run.ghost());
+    let remarks = annotations.map_or_default(|it| (it.remarks)(model, run.ghost()));
     let verdict = run.verdict();
     // Two equal messages can change places if they get exact names, so the run is checked again.
     let exact = (is_inexact && shown.later_phases.is_some()).then(|| scenario.resolved()).flatten();
@@ -345,11 +344,17 @@ impl Recorder {
         // These gaps are unknown to the expectation, which sees only the run's verdict.
         let is_open = verdict.is_clean() && result.verdict() != result::Verdict::Clean;
         let configuration = configuration_in_words(model);
-        let captions = model.has_nodes().then(|| {
-            Captions::of(model, &configuration, failures.first().copied(), remarks.advice)
+        let captions = Annotations::of(model).map(|annotations| {
+            Captions::of(
+                model,
+                &annotations,
+                &configuration,
+                failures.first().copied(),
+                remarks.advice,
+            )
         });
         // A controller's id lies beyond those of the replicas, but it is the actor after the last of them.
-        let last_actor = panel.actors.len().checked_sub(1).filter(|_| model.has_nodes());
+        let last_actor = panel.actors.len().checked_sub(1).filter(|_| model.facts().has_nodes);
         let picture = Picture {
             format: PICTURE_FORMAT.into(),
             program: published().into(),
@@ -409,7 +414,7 @@ fn notice_of(gap: &Gap) -> Notice {
 
 /// The parameters worth mentioning: names and values.
 pub(crate) fn configuration_in_words<M: Model>(model: &M) -> Vec<(String, String)> {
-    let parameters = model.own_parameters().into_iter();
+    let parameters = model.parameters().into_iter();
     let shown = parameters.filter(|one| one.is_told(model) && one.scope() != Scope::Offers);
     shown.map(|one| (one.heading(), one.in_words(model))).collect()
 }

@@ -2,7 +2,7 @@
 //! Times are omitted from a counterexample that does not depend on them.
 
 use crate::deliveries::Delivery;
-use crate::{Event, Picture};
+use crate::{Annotations, Event, Picture};
 use highwater_base::debug_text::differences;
 use highwater_engine::model::Checked;
 use highwater_engine::panel::{EventKind, Tone, event_kinds};
@@ -28,20 +28,25 @@ pub(super) struct Remark {
 }
 
 /// A remark for each field that the harmful step leaves otherwise than it would under a remedy.
-pub(super) fn harm<M: Checked>(scenario: &Scenario<M>, remedy: &Remedy<M>) -> Option<Vec<Remark>> {
+pub(super) fn harm<M: Checked>(
+    scenario: &Scenario<M>,
+    annotations: &Annotations<M>,
+    remedy: &Remedy<M>,
+) -> Option<Vec<Remark>> {
     let (model, step) = (&scenario.model, remedy.harm?);
     let (operation, earlier) = scenario.operations[..step].split_last()?;
     let mut state = model.start(scenario.start)?;
     for operation in earlier {
         model.apply(&mut state, operation);
     }
+    let actor_states = annotations.actor_states;
     let after = |model: &M| {
         let mut state = state.clone();
         model.take_over(&mut state);
         model.apply(&mut state, operation);
-        model.actor_states(&state)
+        actor_states(model, &state)
     };
-    let (before, wrong, right) = (model.actor_states(&state), after(model), after(&remedy.model));
+    let (before, wrong, right) = (actor_states(model, &state), after(model), after(&remedy.model));
     let actor = (0..before.len()).find(|&it| wrong[it] != right[it])?;
     let changes = differences(&before[actor], &wrong[actor]);
     let mut fields = differences(&wrong[actor], &right[actor]);
@@ -69,7 +74,11 @@ pub(super) fn harm<M: Checked>(scenario: &Scenario<M>, remedy: &Remedy<M>) -> Op
 }
 
 /// Whether the same operation fails in the same way, however wrong the clocks are.
-pub(super) fn is_timeless<M: Checked>(scenario: &Scenario<M>, failure: &Failure) -> bool {
+pub(super) fn is_timeless<M: Checked>(
+    scenario: &Scenario<M>,
+    annotations: &Annotations<M>,
+    failure: &Failure,
+) -> bool {
     let fails_alike = |model: &M| {
         let mut run = Run::new(model, scenario.start, Selection::only(failure.property()));
         for operation in &scenario.operations[..failure.operation] {
@@ -77,7 +86,7 @@ pub(super) fn is_timeless<M: Checked>(scenario: &Scenario<M>, failure: &Failure)
         }
         run.failures().first() == Some(failure)
     };
-    let models = scenario.model.with_wrong_clocks(&scenario.operations);
+    let models = (annotations.with_wrong_clocks)(&scenario.model, &scenario.operations);
     failure.phase == Phase::Operations
         && !models.is_empty()
         && caught(|| models.iter().all(fails_alike)) == Ok(true)

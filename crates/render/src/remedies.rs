@@ -1,9 +1,8 @@
 //! Finds rules that would have prevented a violation, the step where they matter, and their effect there.
 
-use crate::{Picture, RemedyPicture, State, remarks};
-use highwater_base::sort;
-use highwater_base::stop;
-use highwater_engine::model::{Checked, notable_answer};
+use crate::{Annotations, Picture, RemedyPicture, State, remarks};
+use highwater_base::{sort, stop};
+use highwater_engine::model::{Capability, Checked, notable_answer};
 use highwater_engine::panel::{Difference, EventKind};
 use highwater_engine::run::{NO_PANIC, Phase, Remedy, Verdict, caught, remedies};
 use highwater_engine::scenario::ScenarioFile;
@@ -57,19 +56,25 @@ impl Picture {
         let mut found = failure.map_or(Vec::new(), |failure| remedies(scenario, failure));
         sort::by_key(&mut found, |remedy| remedy.harm.unwrap_or(usize::MAX));
         self.remedies = found.iter().map(|one| self.remedy(file, one)).collect();
-        if scenario.model.has_nodes() {
+        if let Some(annotations) = &Annotations::of(&scenario.model) {
             let mut all = self.late_messages();
-            let harm = caught(|| remarks::harm(scenario, found.first()?));
+            let harm = caught(|| remarks::harm(scenario, annotations, found.first()?));
             all.extend(harm.ok().flatten().unwrap_or_default());
             if let Some(failure) = failure.filter(|_| found.is_empty()) {
                 // The step that panics would do so again.
                 let panics = failure.property() == NO_PANIC && failure.phase == Phase::Operations;
                 let steps = failure.operation.saturating_sub(panics.into());
                 all.extend(
-                    caught(|| self.fields(scenario, steps)).ok().flatten().unwrap_or_default(),
+                    caught(|| self.fields(scenario, annotations, steps))
+                        .ok()
+                        .flatten()
+                        .unwrap_or_default(),
                 );
             }
-            self.add_remarks(all, failure.is_some_and(|it| remarks::is_timeless(scenario, it)));
+            self.add_remarks(
+                all,
+                failure.is_some_and(|it| remarks::is_timeless(scenario, annotations, it)),
+            );
         }
     }
 

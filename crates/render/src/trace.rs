@@ -3,7 +3,7 @@
 use highwater_base::text::harmless;
 use highwater_engine::model::Checked;
 use highwater_engine::panel::{Event, EventKind, Panel, Record, Story};
-use highwater_engine::run::{Phase, caught};
+use highwater_engine::run::{Phase, caught, resolved};
 use highwater_engine::scenario::ScenarioFile;
 use serde_json::json;
 use serde_json::value::RawValue;
@@ -27,7 +27,7 @@ fn replay<M: Checked>(file: &ScenarioFile<M>, mut visit: impl FnMut(Moment, Vec<
     visit(Moment::Beginning, &mut story);
     for (index, operation) in scenario.operations.iter().enumerate() {
         let words = model
-            .operation_in_words(model.resolved(&state, operation).as_ref().unwrap_or(operation));
+            .operation_in_words(resolved(model, &state, operation).as_ref().unwrap_or(operation));
         // A panic ends the events. The picture of the run reports it.
         let outcome = caught(|| model.tell(&mut state, operation, &mut story));
         visit(Moment::Operation(index + 1, words), &mut story);
@@ -35,7 +35,7 @@ fn replay<M: Checked>(file: &ScenarioFile<M>, mut visit: impl FnMut(Moment, Vec<
             return;
         }
     }
-    if file.scenario.model.run_facts().has_second_phase {
+    if file.scenario.model.run_facts().later_phases.is_some() {
         let halted = caught(|| model.tell_settling(&mut state, &mut story));
         visit(Moment::Phase(Phase::Quiescence), &mut story);
         if halted == Ok(None) {

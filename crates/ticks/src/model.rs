@@ -1,12 +1,11 @@
 //! Common methods of the models of simulated groups.
 
 /// The methods of [`Model`](highwater_engine::model::Model) that are the same for all simulated clusters. `$in_rust` is the
-/// model's type in the public library; the modules `$panel` and `$operation` define the items used here. A model has
-/// `settings` with `nodes` and `rules`.
+/// model's type in the public library. A model has `settings` with `nodes` and `rules`.
 #[doc(hidden)]
 #[macro_export]
 macro_rules! cluster_model {
-    ($name:literal, $in_rust:literal, $panel:ident, $operation:ident) => {
+    ($name:literal, $in_rust:literal) => {
         fn name(&self) -> &'static str {
             $name
         }
@@ -27,60 +26,23 @@ macro_rules! cluster_model {
             model
         }
 
-        fn usual_length(&self) -> Option<::std::ops::RangeInclusive<u32>> {
-            Some(5..=40)
-        }
-
-        fn parts(&self) -> usize {
-            self.settings.nodes
-        }
-
         fn take_over(&self, state: &mut Self::State) {
             state.settings.rules = self.settings.rules;
-        }
-
-        fn complexity(&self, operations: &[Self::Operation]) -> u64 {
-            $operation::complexity(self, operations)
-        }
-
-        fn simpler_operations(operation: &Self::Operation, simpler: &mut Vec<Self::Operation>) {
-            $operation::simplify(*operation, simpler);
         }
 
         #[inline]
         fn answer_in_short(answer: &Self::Answer) -> &'static str {
             answer.in_short()
         }
-
-        fn legend() -> Legend {
-            $panel::LEGEND
-        }
     };
 }
 
 /// Further methods for a model of a replicated log that records its `branches`, and whose `crash` has the field
-/// `lose_unfsynced`. Such crashes form the class `crash_losing`, which `$lossy` describes. `$Operation`
-/// names the type of operations; the default is `Op`.
+/// `lose_unfsynced`. Such crashes form the class `crash_losing`, the last of [`log_classes!`].
 #[doc(hidden)]
 #[macro_export]
 macro_rules! log_model {
-    ($branch:ty, $lossy:literal) => {
-        $crate::log_model!(Op, $branch, $lossy);
-    };
-    ($Operation:ident, $branch:ty, $lossy:literal) => {
-        fn classes() -> &'static [&'static str] {
-            const CLASSES: [&str; $Operation::NAMES.len() + 1] = {
-                let mut classes = ["crash_losing"; $Operation::NAMES.len() + 1];
-                classes.split_at_mut($Operation::NAMES.len()).0.copy_from_slice($Operation::NAMES);
-                classes
-            };
-            &CLASSES
-        }
-
-        fn describe_class(_class: Class) -> &'static str {
-            $lossy
-        }
-
+    ($Operation:ident) => {
         #[inline]
         fn class(operation: &$Operation) -> Class {
             Class(match operation {
@@ -100,30 +62,33 @@ macro_rules! log_model {
             model
         }
 
-        fn branches() -> &'static [&'static str] {
-            <$branch>::WORDS
-        }
-
         fn reached(state: &Self::State) -> u64 {
             state.branches
-        }
-
-        /// Merges operations that only advance time.
-        fn merged(first: &$Operation, second: &$Operation) -> Option<$Operation> {
-            let is_time =
-                |it: &$Operation| matches!(it, $Operation::Tick | $Operation::RunUntilIdle);
-            (is_time(first) && is_time(second)).then_some($Operation::RunUntilIdle)
         }
     };
 }
 
+/// The classes of operations of a [`log_model!`].
+#[doc(hidden)]
+#[macro_export]
+macro_rules! log_classes {
+    ($Operation:ident) => {{
+        const CLASSES: [&str; $Operation::NAMES.len() + 1] = {
+            let mut classes = ["crash_losing"; $Operation::NAMES.len() + 1];
+            classes.split_at_mut($Operation::NAMES.len()).0.copy_from_slice($Operation::NAMES);
+            classes
+        };
+        &CLASSES
+    }};
+}
+
 /// [`cluster_model!`], and the methods for a model of a [`Group`](crate::Group). The model's method `begin`
-/// starts its group. The rows of its operations begin with their weights.
+/// starts its group. The module `$panel` draws it.
 #[doc(hidden)]
 #[macro_export]
 macro_rules! group_model {
-    ($name:literal, $in_rust:literal, $panel:ident, $operation:ident) => {
-        $crate::cluster_model!($name, $in_rust, $panel, $operation);
+    ($name:literal, $in_rust:literal, $panel:ident) => {
+        $crate::cluster_model!($name, $in_rust);
 
         fn initial(&self) -> impl IntoIterator<Item = Self::State> {
             [self.begin(Trace::default())]
@@ -137,11 +102,7 @@ macro_rules! group_model {
             state.apply(*operation)
         }
 
-        fn weight(kind: Kind) -> u32 {
-            Self::Operation::ROWS[kind.0].0
-        }
-
-        fn rules() -> Vec<Rule<Self>> {
+        fn rules(&self) -> Vec<Rule<Self>> {
             Rules::rules_of(|it: &mut Self| &mut it.settings.rules)
         }
 

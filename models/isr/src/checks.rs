@@ -4,7 +4,7 @@ use crate::branch::Branch;
 use crate::{Guard, IsrModel, Observed, Offers, Operation, Outcome, Partition};
 use highwater_engine::live::{Fairness, Liveness, Promise, eventually_always, leads_to, weakly};
 use highwater_engine::model;
-use highwater_engine::model::{Checked, LaterPhase, Model, Words, rules_off};
+use highwater_engine::model::{Checked, LaterPhase, RunFacts, Words, rules_off};
 use highwater_engine::panel::{Notices, Story};
 use highwater_engine::test_scope::{Method, TestScope};
 use highwater_invariants::{
@@ -22,7 +22,7 @@ impl Checked for IsrModel {
         // An election changes leader and epoch together, so the check of the epoch rejects such a packet first.
         let is_shadowed =
             method == Method::Search && !rules_off(self).contains(&Guard::EpochCheck.name());
-        let name = Self::branches()[Branch::NonCurrentLeaderRejected as usize];
+        let name = Branch::WORDS[Branch::NonCurrentLeaderRejected as usize];
         let unreachable = is_shadowed.then(|| name.into()).into_iter().collect();
         TestScope { unreachable, ..TestScope::default() }
     }
@@ -51,8 +51,6 @@ impl Checked for IsrModel {
     ) -> model::Outcome<Outcome> {
         self.follow(state, operation, &mut Watch { checker, findings })
     }
-
-    const HAS_SECOND_PHASE: bool = true;
 
     fn settle(
         &self,
@@ -86,11 +84,12 @@ impl Checked for IsrModel {
         state.limit()
     }
 
-    fn phases_in_words() -> [&'static str; 2] {
-        [
+    fn run_facts(&self) -> RunFacts {
+        let later_phases = [
             "the partition runs without new operations until it is idle",
             "faults stop, and writes go on until all replicas are in sync, or time is up",
-        ]
+        ];
+        RunFacts { later_phases: Some(later_phases), counted: losses::COUNTED }
     }
 
     fn explain(&self, evidence: &Evidence) -> String {
@@ -107,10 +106,6 @@ impl Checked for IsrModel {
 
     fn count(&self, _state: &Partition, checker: &Checker, counts: &mut [u64]) {
         losses::count(checker.ledger(), counts);
-    }
-
-    fn counted() -> &'static [&'static str] {
-        losses::COUNTED
     }
 }
 

@@ -4,11 +4,13 @@
 
 use crate::generate::{IGNORED, WithFixed};
 use crate::registration::{PROFILES, described, generator};
+use crate::shrinking::shrinking;
 use crate::{IsrModel, Operation, Outcome, Partition};
 use highwater_engine::model::{
-    self, BadOperation, BadParameter, Checked, Class, LaterPhase, Model, Parameter, Rule, Words,
+    self, BadOperation, BadParameter, Capabilities, Checked, Class, Facts, Fixed, Footprint,
+    LaterPhase, Model, Parameter, Rule, RunFacts, Words,
 };
-use highwater_engine::panel::{Legend, Notices, Panel, Story};
+use highwater_engine::panel::{Notices, Panel, Story};
 use highwater_engine::property::{Listed, Property, PropertyGhost};
 use highwater_engine::run::Scenario;
 use highwater_engine::search::{Sequences, Source};
@@ -19,9 +21,9 @@ use highwater_invariants::{
 use highwater_registry::Registration;
 use serde_json::Value;
 use std::any::type_name;
+use std::borrow::Borrow;
 use std::fmt::Debug;
 use std::marker::PhantomData;
-use std::ops::RangeInclusive;
 
 /// Properties to add to the model `isr`; see [`IsrModel::with_properties`].
 pub trait IsrProperties: Clone + Debug + Send + Sync + 'static {
@@ -53,6 +55,18 @@ impl<P: IsrProperties> Extended<P> {
     }
 }
 
+impl<P> Borrow<IsrModel> for Extended<P> {
+    fn borrow(&self) -> &IsrModel {
+        &self.isr
+    }
+}
+
+impl<P: IsrProperties> From<IsrModel> for Extended<P> {
+    fn from(isr: IsrModel) -> Self {
+        isr.with_properties()
+    }
+}
+
 /// Forwards methods to [`IsrModel`], which has the same signatures.
 macro_rules! forward {
     ($(fn $name:ident(&self $(, $argument:ident: $type:ty)*) $(-> $result:ty)?;)*) => {
@@ -63,6 +77,7 @@ macro_rules! forward {
     };
 }
 
+#[deny(clippy::missing_trait_methods, reason = "a default would ignore `IsrModel`")]
 impl<P: IsrProperties> Model for Extended<P> {
     type State = Partition;
     type Operation = Operation;
@@ -77,15 +92,17 @@ impl<P: IsrProperties> Model for Extended<P> {
         fn apply(&self, state: &mut Partition, operation: &Operation) -> model::Outcome<Outcome>;
         fn name(&self) -> &'static str;
         fn title(&self) -> String;
-        fn usual_length(&self) -> Option<RangeInclusive<u32>>;
+        fn fixed_parameters(&self) -> Fixed;
+        fn start(&self, start: usize) -> Option<Partition>;
+        fn is_within_bounds(&self, state: &Partition) -> bool;
+        fn identify_renamed(&self, state: &Partition, renaming: &Renaming, words: &mut Words);
+        fn operations_ever(&self) -> Vec<Operation>;
+        fn footprint(&self, state: &Partition, operation: &Operation) -> Footprint;
         fn take_over(&self, state: &mut Partition);
         fn refuses_at_once(&self, state: &Partition, operation: &Operation) -> bool;
         fn identify(&self, state: &Partition, words: &mut Words);
         fn identify_future(&self, state: &Partition, words: &mut Words);
         fn symmetries(&self) -> Result<Vec<Renaming>, String>;
-        fn complexity(&self, operations: &[Operation]) -> u64;
-        fn parts(&self) -> usize;
-        fn written_out_recovery(&self) -> Vec<Operation>;
         fn write_operation(&self, operation: &Operation) -> Value;
         fn operation_in_words(&self, operation: &Operation) -> String;
         fn answer_in_words(&self, answer: &Outcome) -> String;
@@ -95,25 +112,34 @@ impl<P: IsrProperties> Model for Extended<P> {
     }
 
     forward! {
-        fn usual_bounds() -> &'static str;
-        fn classes() -> &'static [&'static str];
-        fn describe_class(class: Class) -> &'static str;
         fn class(operation: &Operation) -> Class;
-        fn branches() -> &'static [&'static str];
         fn reached(state: &Partition) -> u64;
-        fn simpler_operations(operation: &Operation, simpler: &mut Vec<Operation>);
-        fn merged(first: &Operation, second: &Operation) -> Option<Operation>;
         fn answer_in_short(answer: &Outcome) -> &'static str;
-        fn legend() -> Legend;
     }
 
-    fn parameters() -> Vec<Parameter<Self>> {
-        let all = IsrModel::parameters().into_iter();
+    fn facts(&self) -> Facts {
+        // The properties are compiled with the settings of the user's crate.
+        Facts { checks_overflow: Facts::of::<Self>().checks_overflow, ..self.isr.facts() }
+    }
+
+    fn capabilities(&self) -> Capabilities<Self> {
+        let sequences = Sequences::drawn_with_fixed(PROFILES, |model: &Self, options, fixed| {
+            Box::new(ExtendedGenerator(generator(&model.isr, options, fixed)))
+        });
+        Capabilities::new().with(sequences.ignoring(IGNORED)).with(shrinking())
+    }
+
+    fn fix_parameters(&mut self, fixed: Fixed) {
+        self.isr.fix_parameters(fixed);
+    }
+
+    fn parameters(&self) -> Vec<Parameter<Self>> {
+        let all = self.isr.parameters().into_iter();
         all.map(|one| one.seen_through(|it: &Self| &it.isr, |it| &mut it.isr)).collect()
     }
 
-    fn rules() -> Vec<Rule<Self>> {
-        let all = IsrModel::rules().into_iter();
+    fn rules(&self) -> Vec<Rule<Self>> {
+        let all = self.isr.rules().into_iter();
         all.map(|one| one.seen_through(|it: &Self| &it.isr, |it| &mut it.isr)).collect()
     }
 
@@ -145,26 +171,6 @@ impl<P: IsrProperties> Model for Extended<P> {
         self.isr.offering_like(operations).with_properties()
     }
 
-    fn simpler(&self, simpler: &mut Vec<Self>) {
-        let mut models = Vec::new();
-        self.isr.simpler(&mut models);
-        simpler.extend(models.into_iter().map(IsrModel::with_properties));
-    }
-
-    fn without_part(
-        &self,
-        operations: &[Operation],
-        node: usize,
-    ) -> Option<(Self, Vec<Operation>)> {
-        let (isr, operations) = self.isr.without_part(operations, node)?;
-        Some((isr.with_properties(), operations))
-    }
-
-    fn renamed(&self, operations: &[Operation]) -> (Self, Vec<Operation>) {
-        let (isr, operations) = self.isr.renamed(operations);
-        (isr.with_properties(), operations)
-    }
-
     fn in_rust(&self) -> String {
         format!("{}.with_properties::<{}>()", self.isr.in_rust(), type_name::<P>())
     }
@@ -192,18 +198,12 @@ clone_in_place!(Ghost<P: IsrProperties>: copied {} cloned { checker, added });
 impl<P: IsrProperties> Checked for Extended<P> {
     type Ghost = Ghost<P>;
 
-    const HAS_SECOND_PHASE: bool = IsrModel::HAS_SECOND_PHASE;
-
     forward! {
         fn tell_settling(&self, state: &mut Partition, story: &mut Story) -> Option<&'static str>;
         fn tell_recovery(&self, state: &mut Partition, story: &mut Story) -> Option<&'static str>;
+        fn run_facts(&self) -> RunFacts;
         fn explain(&self, evidence: &Evidence) -> String;
         fn test_scope(&self, method: Method) -> TestScope;
-    }
-
-    forward! {
-        fn phases_in_words() -> [&'static str; 2];
-        fn counted() -> &'static [&'static str];
     }
 
     fn properties(&self) -> Vec<PropertyId> {
@@ -216,13 +216,6 @@ impl<P: IsrProperties> Checked for Extended<P> {
 
     fn must_be_seen(&self) -> Selection {
         AddedGhost::<P>::must_be_seen()
-    }
-
-    fn usual_sequences() -> Sequences<Self> {
-        Sequences::drawn_with_fixed(PROFILES, |model: &Self, options, fixed| {
-            Box::new(ExtendedGenerator(generator(&model.isr, options, fixed)))
-        })
-        .ignoring(IGNORED)
     }
 
     fn watch(&self, state: &Partition, selection: Selection, findings: &mut Findings) -> Ghost<P> {

@@ -29,6 +29,7 @@ mod probe;
 mod protocol;
 mod registration;
 mod settings;
+mod shrinking;
 mod simplify;
 mod steps;
 #[cfg(feature = "proptest")]

@@ -1,19 +1,20 @@
 //! The partition as a [`Model`] that engines drive.
 
 use crate::encode::encode_future;
+use crate::shrinking::shrinking;
 use crate::{
     Branch, Offers, Operation, Outcome, Partition, Rules, Settings, Trace, panel, parameters,
-    simplify,
 };
 use highwater_engine::model;
 use highwater_engine::model::rows::{FromJson, ToJson, ToWords};
 use highwater_engine::model::{
-    BadOperation, BadParameter, Class, Identity, Model, Operation as _, Parameter, Rule, Words,
+    BadOperation, BadParameter, Capabilities, Class, Facts, Identity, Model, Operation as _,
+    Parameter, Rule, Words,
 };
-use highwater_engine::panel::{Legend, Panel, Story};
+use highwater_engine::panel::{Panel, Story};
 use highwater_invariants::{Renaming, Sink};
 use highwater_ticks::kernel::Untraced;
-use highwater_ticks::{ScenarioNames, Variant, cluster_model, log_model};
+use highwater_ticks::{ScenarioNames, Variant, cluster_model, log_classes, log_model};
 use serde_json::Value;
 use std::sync::{Arc, LazyLock};
 
@@ -67,14 +68,13 @@ impl IsrModel {
     }
 }
 
-// `Extended` forwards each of these methods.
 impl Model for IsrModel {
     type State = Partition;
     type Operation = Operation;
     type Answer = Outcome;
 
-    cluster_model!("isr", "isr::IsrModel", panel, simplify);
-    log_model!(Operation, Branch, "a crash that loses unsynced entries; `crash` then loses none");
+    cluster_model!("isr", "isr::IsrModel");
+    log_model!(Operation);
 
     fn initial(&self) -> impl IntoIterator<Item = Partition> {
         [Partition::new(self.settings, &mut Untraced)]
@@ -88,7 +88,23 @@ impl Model for IsrModel {
         state.apply(*operation, &mut Untraced).of_run(state)
     }
 
-    fn parameters() -> Vec<Parameter<Self>> {
+    fn facts(&self) -> Facts {
+        Facts {
+            usual_length: Some(5..=40),
+            classes: log_classes!(Operation),
+            describe_class: |_| "a crash that loses unsynced entries; `crash` then loses none",
+            usual_bounds: "write+submit=2,read,controller_elect=1,crash_losing=1,restart,isolate=1,heal=1,tick",
+            branches: Branch::WORDS,
+            legend: panel::LEGEND,
+            ..Facts::of::<Self>()
+        }
+    }
+
+    fn capabilities(&self) -> Capabilities<Self> {
+        Capabilities::new().with(shrinking())
+    }
+
+    fn parameters(&self) -> Vec<Parameter<Self>> {
         parameters::parameters()
     }
 
@@ -102,7 +118,7 @@ impl Model for IsrModel {
         vec![self.with(Settings { rules, ..self.settings })]
     }
 
-    fn rules() -> Vec<Rule<Self>> {
+    fn rules(&self) -> Vec<Rule<Self>> {
         parameters::rules()
     }
 
@@ -118,10 +134,6 @@ impl Model for IsrModel {
 
     fn offering_like(&self, operations: &[Operation]) -> Self {
         self.clone().offering(Offers::like(operations))
-    }
-
-    fn usual_bounds() -> &'static str {
-        "write+submit=2,read,controller_elect=1,crash_losing=1,restart,isolate=1,heal=1,tick"
     }
 
     /// A refused write refreshes the ISR first, which can remove a follower.
@@ -159,32 +171,6 @@ impl Model for IsrModel {
         Err("names of nodes matter to the model isr: packets of one tick arrive in the order of \
              the configuration, and lag is looked at between them"
             .into())
-    }
-
-    fn simpler(&self, simpler: &mut Vec<Self>) {
-        simpler.extend(simplify::settings(&self.settings).map(|settings| self.with(settings)));
-    }
-
-    fn without_part(
-        &self,
-        operations: &[Operation],
-        node: usize,
-    ) -> Option<(Self, Vec<Operation>)> {
-        let (settings, operations) = simplify::without_node(&self.settings, operations, node)?;
-        let mut smaller = self.with(settings);
-        if let Some(names) = &mut smaller.names {
-            Arc::make_mut(names).remove_node(node);
-        }
-        Some((smaller, operations))
-    }
-
-    fn renamed(&self, operations: &[Operation]) -> (Self, Vec<Operation>) {
-        let (settings, operations) = simplify::renamed(&self.settings, operations);
-        (Self { names: None, ..self.with(settings) }, operations)
-    }
-
-    fn written_out_recovery(&self) -> Vec<Operation> {
-        simplify::written_out_recovery(&self.settings)
     }
 
     fn write_operation(&self, operation: &Operation) -> Value {

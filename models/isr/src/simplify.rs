@@ -162,3 +162,9 @@ pub(super) fn renamed(settings: &Settings, operations: &[Operation]) -> (Setting
     let operations = renamed.collect();
     (Settings { leader: NodeId::new(0), ..*settings }, operations)
 }
+
+/// Merges operations that only advance time.
+pub(super) fn merged(first: Operation, second: Operation) -> Option<Operation> {
+    let is_time = |it| matches!(it, Operation::Tick | Operation::RunUntilIdle);
+    (is_time(first) && is_time(second)).then_some(Operation::RunUntilIdle)
+}

@@ -73,7 +73,7 @@ fn with_case(design: Design, case: &str) -> Nodes<Replica> {
 }
 
 fn with_stress<N: Node>(mut model: Nodes<N>, case: &str) -> Nodes<N> {
-    let stress = model.own_parameters().into_iter().find(|it| it.name() == "stress").unwrap();
+    let stress = model.parameters().into_iter().find(|it| it.name() == "stress").unwrap();
     stress.set_text(&mut model, case).unwrap();
     model
 }

@@ -118,7 +118,7 @@ impl Options {
     fn of(self, table: &Table) -> Exploration<'_, Table> {
         let limit = self.limit.map_or(String::new(), |limit| format!("={limit}"));
         Exploration {
-            bounds: Bounds::parse::<Table>(&format!("local,read,write{limit},tick")).unwrap(),
+            bounds: Bounds::parse(table, &format!("local,read,write{limit},tick")).unwrap(),
             selection: self.selection,
             keep_going: self.keep_going,
             fingerprint_bits: self.fingerprint_bits,

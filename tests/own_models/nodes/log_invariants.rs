@@ -1,7 +1,7 @@
 //! The invariants of a log agree with naive ones that see only the pictures, in runs of protocols with planted bugs.
 
 use super::{isr, raft};
-use highwater::model::{Checked, Model};
+use highwater::model::Model;
 use highwater::nodes::{Cluster, Fault, Id, Limit, Node, Nodes, Step};
 use highwater::panel::{Look, Panel, Story};
 use highwater::run::{Phase, Scenario};
@@ -234,7 +234,7 @@ fn compare<N: Node>(scenario: &Scenario<Nodes<N>>) -> BTreeSet<&'static str> {
 }
 
 fn violated_without_each_rule<N: Node>(model: &Nodes<N>) -> BTreeSet<&'static str> {
-    let broken = Nodes::<N>::rules().into_iter().map(|rule| without(model, rule.name()).unwrap());
+    let broken = model.rules().into_iter().map(|rule| without(model, rule.name()).unwrap());
     let forgetful = model.clone().surviving(Fault::LoseDisk, Limit::Minority);
     let of_model = |model| {
         let source = Nodes::<N>::usual_sequences().source(

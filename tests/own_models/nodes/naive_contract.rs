@@ -5,6 +5,7 @@ use highwater::nodes::{Node, Nodes, Step};
 use highwater::panel::{Panel, Story};
 use highwater::prelude::*;
 use highwater::run::Scenario;
+use highwater_engine::search::shrink::Shrinking;
 use std::collections::BTreeSet;
 
 #[derive(Clone, PartialEq, Debug)]
@@ -58,7 +59,8 @@ pub(super) struct Judgement {
 pub(super) fn judge<N: Node>(scenario: &Scenario<Nodes<N>>) -> Option<Judgement> {
     let Scenario { model, start, operations } = scenario;
     let steps =
-        [operations.clone(), model.written_out_recovery_after(*start, operations, None)].concat();
+        [operations.clone(), (Shrinking::usual(model).written_out_recovery)(scenario, None)]
+            .concat();
     let (mut cluster, mut story, mut panel) =
         (model.start(*start)?, Story::default(), Panel::default());
     let (mut calls, mut sequence, mut breach) = (Vec::<Call>::new(), Vec::new(), None);

@@ -275,7 +275,7 @@ fn states_are_those_of_a_naive_simulator() {
         let mut model = model
             .surviving(Fault::Crash, Limit::AtMost(1))
             .surviving(Fault::LoseDisk, Limit::AtMost(1));
-        let parameters = Nodes::<Peer>::parameters();
+        let parameters = model.parameters();
         parameters
             .iter()
             .find(|it| it.name() == "copies")
@@ -283,7 +283,7 @@ fn states_are_those_of_a_naive_simulator() {
             .set(&mut model, &copies.into())
             .unwrap();
         let counts = [Vec::new(), model.symmetries().unwrap()].map(|symmetries| {
-            let bounds = Bounds::parse::<Nodes<Peer>>(bounds).unwrap();
+            let bounds = Bounds::parse(&model, bounds).unwrap();
             let explored =
                 Exploration { bounds, symmetries, second_phase: false, ..Exploration::of(&model) }
                     .run(|| true, |_| ());

@@ -3,7 +3,6 @@
 
 use super::naive_contract::judge;
 use super::{chain, isr, raft};
-use highwater::model::Checked;
 use highwater::nodes::*;
 use highwater::prelude::*;
 use highwater_base::dice::seeds;
@@ -242,7 +241,7 @@ fn sabotage_of_a_leaderless_register_is_judged_by_the_contract() {
 #[test]
 fn a_chain_is_clean_in_all_states_and_answers_all_requests() {
     let model = chain::model();
-    let bounds = |text| Bounds::parse::<Nodes<chain::Link>>(text).unwrap();
+    let bounds = |text| Bounds::parse(&model, text).unwrap();
     let explored = highwater_engine::explore::Exploration {
         bounds: bounds("deliver,restart,write=2,read=1,crash=1"),
         ..highwater_engine::explore::Exploration::of(&model)

@@ -2,7 +2,7 @@
 
 use super::raft::{self, Replica};
 use super::reference::{Gossip, Peer};
-use highwater::model::{Checked, Operation};
+use highwater::model::Operation;
 use highwater::run::Scenario;
 use highwater::{nodes::*, prelude::*};
 use highwater_engine::model::without;
@@ -59,7 +59,7 @@ fn faults_beyond_the_claim_are_refused() {
 
 #[test]
 fn lists_of_faults_are_read_or_refused_with_a_remedy() {
-    let parameters = Nodes::<Peer>::parameters();
+    let parameters = Nodes::<Peer>::new(3, Gossip).parameters();
     let faults = parameters.iter().find(|it| it.name() == "faults").unwrap();
     let read = |text| {
         let mut model = Nodes::<Peer>::new(3, Gossip);
@@ -125,7 +125,7 @@ fn raft_without_pre_vote_stalls_only_under_one_way_faults() {
     for (fault, is_clean) in [("cut-off", true), ("receives-only", true), ("sends-only", false)] {
         // It serves between the elections, so the bound must be shorter than one.
         let mut model = raft::model().surviving_one_way_faults().responsive_within(200, 10);
-        let stress = model.own_parameters().into_iter().find(|it| it.name() == "stress").unwrap();
+        let stress = model.parameters().into_iter().find(|it| it.name() == "stress").unwrap();
         stress.set_text(&mut model, &format!("recover,follower-{fault},steady")).unwrap();
         assert_eq!(Scenario::new(model, Vec::new()).verdict().is_clean(), is_clean, "{fault}");
     }

@@ -155,11 +155,7 @@ impl Model for TraceModel {
     }
 
     fn facts(&self) -> Facts {
-        Facts::with_kinds::<Self>(ONE_KIND)
-    }
-
-    fn classes() -> &'static [&'static str] {
-        ONE_KIND
+        Facts { legend: LEGEND, ..Facts::with_kinds::<Self>(ONE_KIND) }
     }
 
     fn class(_: &Line) -> Class {
@@ -172,10 +168,6 @@ impl Model for TraceModel {
             json["write"] = self.called.write(WriteId(write as u32)).into();
         }
         fields_in_words(&json)
-    }
-
-    fn legend() -> Legend {
-        LEGEND
     }
 
     fn draw(&self, mirror: &Mirror, panel: &mut Panel) {

@@ -118,7 +118,7 @@ impl<'a, M: Checked, S: Tracer<M>> Search<'a, M, S> {
         steps: Named<M::Operation>,
         nodes: &'a [String],
     ) -> Self {
-        let usual = Bounds::parse_of(model.facts().classes, model.facts().usual_bounds).ok();
+        let usual = Bounds::parse(model, model.facts().usual_bounds).ok();
         Self { model, told, steps, nodes, usual, tracer: PhantomData }
     }
 

@@ -1,12 +1,12 @@
 //! A search without shrinking, which is slow for real code.
 
 use highwater::model::Checked;
-use highwater_engine::search::{Campaign, SequenceOptions, Stop};
+use highwater_engine::search::{Campaign, SequenceOptions, Sequences, Stop};
 
 /// The names of the properties that the usual sequences violate.
 pub fn violated<M: Checked>(model: &M, sequences: u64) -> Vec<&'static str> {
     let campaign = Campaign {
-        source: &M::usual_sequences().source(model, &SequenceOptions::default()),
+        source: &Sequences::usual(model).source(model, &SequenceOptions::default()),
         seed: 0,
         range: 0..sequences,
         selection: model.usual(),

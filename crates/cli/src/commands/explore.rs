@@ -26,10 +26,10 @@ use highwater_engine::explore::{
     Bounds, Checkpoint, CheckpointError, Exploration, Explored, Extent, Limits, Origin, Reduction,
     Trouble, obstacle,
 };
-use highwater_engine::model::{Checked, Class, Facts};
+use highwater_engine::model::{Checked, Class};
 use highwater_registry::Registration;
-use highwater_render::story_after;
-use highwater_render::{Picture, TEXT_WIDTH};
+use highwater_registry::options::OptionEffects;
+use highwater_render::{Picture, TEXT_WIDTH, story_after};
 use highwater_types::{Renaming, Selection};
 use std::path::PathBuf;
 use std::time::{Duration, Instant};
@@ -153,11 +153,11 @@ pub(crate) fn with_usual_bounds(command: clap::Command, usual: &str) -> clap::Co
 
 /// The allowed operations: those of `--operations`, or the model's default.
 pub(crate) fn bounds_of<M: Checked>(model: &M, asked: Option<&str>) -> Result<Bounds, Failed> {
-    let Facts { classes, usual_bounds: usual, .. } = model.facts();
+    let usual = model.facts().usual_bounds;
     let Some(text) = asked.or((!usual.is_empty()).then_some(usual)) else {
-        return Ok(Bounds::all_of(classes));
+        return Ok(Bounds::none(model));
     };
-    Bounds::parse_of(classes, text).map_err(|error| Failed::from(format!("--operations: {error}")))
+    Bounds::parse(model, text).map_err(|error| Failed::from(format!("--operations: {error}")))
 }
 
 /// Refuses operations of `--operations` that the model never offers: a clean result would seem to cover them.
@@ -165,8 +165,9 @@ pub(crate) fn require_offered<M: Checked>(model: &M, asked: Option<&str>) -> Res
     let Some(bounds) = asked.map(|_| bounds_of(model, asked)).transpose()? else { return Ok(()) };
     let mut named =
         (0..model.facts().classes.len()).map(Class).filter(|&class| bounds.offers(class));
+    let OptionEffects { excludes, .. } = OptionEffects::usual(model);
     named
-        .find_map(|class| model.excludes(class))
+        .find_map(|class| excludes(model, class))
         .map_or(Ok(()), |why| Err(Failed::from(format!("--operations: {why}"))))
 }
 
@@ -232,7 +233,7 @@ impl Explore {
         let mut exploration = Exploration {
             bounds,
             selection,
-            second_phase: model.run_facts().has_second_phase
+            second_phase: model.run_facts().later_phases.is_some()
                 && has_second_phase
                 && !self.no_second_phase,
             keep_going: is(self.keep_going, "keep_going"),

@@ -151,7 +151,7 @@ fn rows_of<M: Checked>(registered: &Registration<M>, what: Listing) -> Vec<Row> 
             registered.sequences.profiles.iter().map(|one| row(one.name, one.purpose)).collect()
         }
         Listing::Rules => {
-            let told = model.own_rules().into_iter().filter_map(|rule| {
+            let told = model.rules().into_iter().filter_map(|rule| {
                 let has = |model: &M| rule.is_on(model).is_some();
                 let note = match rule.note() {
                     note if has(&registered.strict) => note.to_owned(),

@@ -133,7 +133,7 @@ impl Live {
     ) -> Result<Verdicts, Failed> {
         let origin = origin_of(self.resume.as_deref())?;
         let origin = origin.as_ref();
-        let (usual, usual_bounds) = registered.model.for_liveness().unzip();
+        let (usual, usual_bounds) = (living.usual)(&registered.model).unzip();
         let model =
             configured(usual.unwrap_or_else(|| registered.model.for_exploration()), origin, given)?;
         if let Some(why) = obstacle(&model) {

@@ -44,7 +44,7 @@ impl AnyRegistration {
     }
 
     pub(crate) fn has_rules(&self) -> bool {
-        self.model.own_rules().iter().any(|rule| rule.is_on(&self.strict).is_some())
+        self.model.rules().iter().any(|rule| rule.is_on(&self.strict).is_some())
     }
 
     /// Whether it has liveness properties.

@@ -44,7 +44,7 @@ fn fit(registered: &AnyRegistration, trace: &Trace, limits: FitLimits) -> Result
     }
     // By default, the model has as many nodes as the trace's header lists.
     let says_nodes = file["parameters"].get("nodes").is_some();
-    if !says_nodes && registered.model.own_parameters().iter().any(|one| one.name() == "nodes") {
+    if !says_nodes && registered.model.parameters().iter().any(|one| one.name() == "nodes") {
         file["parameters"]["nodes"] = trace.header.nodes.len().into();
     }
     // The disabled rules in the header belong to the model that the header names.

@@ -11,6 +11,7 @@ use highwater_engine::model::{Checked, Fixed, Model, Parameter, Scope, with_rule
 use highwater_engine::run::NO_PANIC;
 use highwater_engine::scenario::property_named;
 use highwater_registry::any::AnyModel;
+use highwater_registry::options::OptionEffects;
 use highwater_types::{PropertyId, Selection};
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -116,7 +117,7 @@ fn options_of(registered: &AnyRegistration, is_shown: bool) -> Vec<ModelOption> 
                 .map(|model| harmless(&one.in_words(model)).into_owned()),
         }),
     };
-    registered.model.own_parameters().into_iter().map(option).collect()
+    registered.model.parameters().into_iter().map(option).collect()
 }
 
 /// An option's help. Its choices are appended, unless the help mentions them all.
@@ -288,7 +289,7 @@ impl ModelArguments {
         is_ignored: impl Fn(&Parameter<AnyModel>) -> bool,
         why: &str,
     ) -> Result<(), Failed> {
-        let parameters = self.registered(lab)?.model.own_parameters();
+        let parameters = self.registered(lab)?.model.parameters();
         let ignored = parameters.iter().find(|one| self.text_of(one).is_some() && is_ignored(one));
         ignored.map_or(Ok(()), |one| Err(Failed::from(format!("--{}: {why}", one.option()))))
     }
@@ -315,7 +316,7 @@ impl ModelArguments {
 
     /// The model with the user's parameters, which its sequences and shrinking keep. It must have an initial state.
     pub(crate) fn configure<M: Checked>(&self, model: M) -> Result<M, Failed> {
-        let parameters = model.own_parameters();
+        let parameters = model.parameters();
         let given = parameters.iter().filter_map(|it| Some((it.name(), self.text_of(it)?.clone())));
         let fixed = Fixed::new(given);
         let usual = model.clone();
@@ -332,7 +333,7 @@ impl ModelArguments {
     fn fitted<M: Checked>(&self, model: &M) -> Option<M> {
         let is_drawn =
             |it: &&Parameter<M>| it.scope() == Scope::Drawn && self.text_of(it).is_none();
-        model.own_parameters().iter().filter(|it| self.draws && is_drawn(it)).find_map(|drawn| {
+        model.parameters().iter().filter(|it| self.draws && is_drawn(it)).find_map(|drawn| {
             (0..=FITTING_MAX).find_map(|number| {
                 let mut model = model.clone();
                 drawn.set(&mut model, &number.into()).ok()?;
@@ -344,7 +345,7 @@ impl ModelArguments {
     /// The model with the user's parameters. Options of other models are refused, because the verdict would not be about
     /// the requested configuration.
     fn configured<M: Checked>(&self, mut model: M) -> Result<M, Failed> {
-        let parameters = model.own_parameters();
+        let parameters = model.parameters();
         let is_own = |name: &str| {
             parameters.iter().any(|own| own.option() == name && own.scope() != Scope::Files)
         };
@@ -360,6 +361,7 @@ impl ModelArguments {
         for (parameter, text) in given() {
             parameter.set_text(&mut model, text).map_err(|why| refusal(parameter, &why))?;
         }
+        let OptionEffects { ignores, .. } = OptionEffects::usual(&model);
         // A later option may take the effect of an earlier one away.
         for (parameter, text) in given() {
             // A change of a list, as in `+lose_disk`, does not ask for the rest of that list.
@@ -367,10 +369,9 @@ impl ModelArguments {
                 let mut unchanged = model.clone();
                 text.starts_with(['+', '-'])
                     && parameter.set(&mut unchanged, &parameter.get(&default)).is_ok()
-                    && unchanged.ignores_option(parameter.name()) == Some(why)
+                    && ignores(&unchanged, parameter.name()) == Some(why)
             };
-            if let Some(why) = model.ignores_option(parameter.name()).filter(|it| !is_inherited(it))
-            {
+            if let Some(why) = ignores(&model, parameter.name()).filter(|it| !is_inherited(it)) {
                 return Err(refusal(parameter, why).into());
             }
         }
@@ -441,8 +442,7 @@ pub fn thread_pool(threads: Option<u16>) -> Result<rayon::ThreadPool, Failed> {
 
 /// Refuses an option that would act only in the second phase, for a command that has none.
 pub(crate) fn require_no_second_phase<M: Model>(model: &M) -> Result<(), Failed> {
-    let Some(parameter) =
-        model.own_parameters().into_iter().find(|it| it.needs_second_phase(model))
+    let Some(parameter) = model.parameters().into_iter().find(|it| it.needs_second_phase(model))
     else {
         return Ok(());
     };

@@ -63,7 +63,7 @@ pub fn print_json(value: &Value) -> Result<(), Failed> {
 pub(crate) fn warn_of_overflow(model: &impl Model, is_json: bool) -> Result<(), Failed> {
     let line = "overflow checks are off, so a number may have wrapped around unnoticed: set `overflow-checks = true` \
                 under [profile.release] in Cargo.toml";
-    match (model.checks_overflow(), is_json) {
+    match ((model.facts().checks_overflow)(), is_json) {
         (true, _) => {}
         (false, true) => error(line),
         (false, false) => print(&format!("{line}\n"))?,

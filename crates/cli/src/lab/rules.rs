@@ -49,7 +49,7 @@ pub(crate) struct ScenarioWithRules {
 }
 
 fn variant_parameter<M: Model>(model: &M) -> Option<Parameter<M>> {
-    let mut parameters = model.own_parameters().into_iter();
+    let mut parameters = model.parameters().into_iter();
     parameters.find(|one| one.name() == VARIANT && !one.choices().is_empty())
 }
 
@@ -161,8 +161,7 @@ fn parse_omitting(
     let Ok(Value::Object(mut fields)) = text_of(path, bytes)?.parse() else { return Ok(whole?) };
     // A rule that the unchanged protocol lacks stays off.
     let mut optional = fields.get("without").and_then(Value::as_array).cloned().unwrap_or_default();
-    optional
-        .retain(|name| model.own_rules().iter().any(|it| it.is_optional() && name == it.name()));
+    optional.retain(|name| model.rules().iter().any(|it| it.is_optional() && name == it.name()));
     for name in omitted.iter().filter(|&&name| name != VARIANT || variant_of(model).is_some()) {
         fields.remove(*name);
         if let Some(Value::Object(parameters)) = fields.get_mut("parameters") {
@@ -170,7 +169,7 @@ fn parse_omitting(
         }
     }
     if let Some(Value::Object(parameters)) = fields.get_mut("parameters") {
-        let renewed = model.own_parameters().into_iter().filter(Parameter::is_renewed);
+        let renewed = model.parameters().into_iter().filter(Parameter::is_renewed);
         parameters.extend(renewed.map(|it| (it.name().into(), it.get(model))));
     }
     fields.extend((!optional.is_empty()).then(|| ("without".into(), optional.into())));

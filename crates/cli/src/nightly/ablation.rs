@@ -97,7 +97,7 @@ pub(super) fn run<M: Checked>(journal: &Journal<'_, M>) -> Stage {
 
 /// Whether the model is of real code, for which each sequence draws a seed.
 fn has_system_seed<M: Checked>(model: &M) -> bool {
-    model.own_parameters().iter().any(|it| it.name() == "system_seed" && it.scope() == Scope::Drawn)
+    model.parameters().iter().any(|it| it.name() == "system_seed" && it.scope() == Scope::Drawn)
 }
 
 /// Whether a scenario that lacks `rule` is clean with the rules of `model`, and fails without that one.

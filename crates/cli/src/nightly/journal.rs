@@ -61,7 +61,7 @@ impl<'p, M: Checked> Journal<'p, M> {
             saved: SavedRuns::default(),
             backlog: Backlog::new(plan.shrink_for),
             search: None,
-            tally: Tally::new::<M>(),
+            tally: Tally::default(),
             sightings: Vec::new(),
             undecided: None,
             unwritten: BTreeSet::new(),

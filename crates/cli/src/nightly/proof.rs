@@ -5,8 +5,8 @@ use super::saved::FailingRun;
 use crate::lab::{Exit, memory};
 use crate::report::{Ending, NightlyFinding, ProofReport};
 use highwater_base::stop;
-use highwater_engine::any_network::Task;
-use highwater_engine::model::Checked;
+use highwater_engine::model::{Capability, Checked};
+use highwater_registry::proof::{Prover, Task, prove};
 use std::time::{Duration, Instant};
 
 pub(super) const STAGE: &str = "any network";
@@ -14,7 +14,8 @@ pub(super) const STAGE: &str = "any network";
 /// The time of this stage, if the nightly run has it. All shards would prove the same, so only the first does.
 pub(super) fn share<M: Checked>(journal: &Journal<'_, M>) -> Option<Duration> {
     let plan = journal.plan;
-    (plan.model.is_proved_nightly() && plan.shard.0 == 1).then(|| plan.duration / 8)
+    let is_asked_for = Prover::of(&plan.model).is_some_and(|it| it.is_nightly);
+    (is_asked_for && plan.shard.0 == 1).then(|| plan.duration / 8)
 }
 
 pub(super) fn run<M: Checked>(journal: &Journal<'_, M>, time: Duration) -> (Ending, String) {
@@ -29,7 +30,7 @@ pub(super) fn run<M: Checked>(journal: &Journal<'_, M>, time: Duration) -> (Endi
     (task.fixed, task.climbs_on, task.proceed) = (fixed, true, &proceed);
     task.states_max = task.states_max.min(journal.plan.sequences_max);
     task.memory_max = memory::budget(None).map_or(u64::MAX, |it| it as u64);
-    let ladder = match stop::within(Some(time), || model.explore_any_network(&task)) {
+    let ladder = match stop::within(Some(time), || prove(&model, &task)) {
         Ok(ladder) => ladder,
         Err(why) => return (Ending::LeftOut, why),
     };

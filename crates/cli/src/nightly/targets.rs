@@ -45,7 +45,7 @@ pub(super) fn run<M: Checked>(journal: &Journal<'_, M>, on_stage: &mut dyn FnMut
     };
     on_stage("building the fuzz targets");
     let mut cargo = None;
-    let has_nodes = journal.plan.model.has_nodes();
+    let has_nodes = journal.plan.model.facts().has_nodes;
     let build = || CargoFuzz::build(&plan.project, targets, has_nodes, journal.proceed);
     journal.stage("fuzz build", || match build() {
         Ok(built) => {

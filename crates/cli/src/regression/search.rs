@@ -2,11 +2,12 @@
 
 use super::Pending;
 use highwater_base::parallel;
-use highwater_engine::model::Checked;
+use highwater_engine::model::Model;
 use highwater_engine::run::{Failure, NO_PANIC, Run, Scenario, run};
 use highwater_engine::search::shrink::Target;
 use highwater_engine::search::{Campaign, Ended, SequenceOptions, Source, Stop};
 use highwater_registry::any::{AnyModel, AnyOperation};
+use highwater_registry::similar::SimilarRuns;
 use highwater_types::Selection;
 
 /// Number of similar runs of a finding that shares no budget.
@@ -58,7 +59,7 @@ impl Pending<'_> {
 
     /// Whether its nodes run in another process.
     pub(super) fn is_of_program(&self) -> bool {
-        self.file.scenario.model.has_nodes() && self.source().is_slow()
+        self.file.scenario.model.facts().has_nodes && self.source().is_slow()
     }
 }
 
@@ -119,10 +120,11 @@ impl Search<'_> {
     /// Follows the saved run through the code. Returns the closest run, after the number of steps that it misses.
     fn follow(&mut self, runs: u64) -> Option<(usize, Vec<AnyOperation>)> {
         let Scenario { model, start, operations } = &self.pending.file.scenario;
+        let follow = SimilarRuns::usual(model).followed;
         let is_shared = self.effort.share.is_some();
         let followed = parallel::map(runs as usize, |index| {
             (self.effort.is_in_time)().then_some(())?;
-            let (operations, missed) = model.followed(*start, operations, index as u64)?;
+            let (operations, missed) = follow(model, (*start, operations), index as u64)?;
             let violating = self.violating(operations.clone());
             is_shared.then(self.effort.on_run);
             Some((violating, missed, operations))
@@ -142,6 +144,7 @@ impl Search<'_> {
     /// Tries runs that begin with a part of `closest`, until there are `all` similar runs.
     fn try_similar(&mut self, closest: &[AnyOperation], all: u64) {
         let Scenario { model, start, .. } = &self.pending.file.scenario;
+        let near = SimilarRuns::usual(model).near;
         let mut first = 1;
         while self.result.violating.is_none()
             && !self.result.is_cut_short
@@ -151,7 +154,7 @@ impl Search<'_> {
             let round = parallel::map(runs as usize, |number| {
                 (self.effort.is_in_time)().then(|| {
                     let violating =
-                        self.violating(model.near(*start, closest, first + number as u64));
+                        self.violating(near(model, (*start, closest), first + number as u64));
                     (self.effort.on_run)();
                     violating
                 })

@@ -7,6 +7,7 @@ use highwater_engine::run::{Failure, NO_PANIC, Phase, Run, Scenario, careful_if_
 use highwater_engine::scenario::Expectation;
 use highwater_engine::search::Groups;
 use highwater_engine::search::shrink::{Judge, Shrinker, Target};
+use highwater_registry::similar::SimilarRuns;
 use highwater_render::Picture;
 use highwater_types::Selection;
 use std::collections::BTreeMap;
@@ -126,9 +127,10 @@ fn near_violations<M: Checked>(
 ) -> Vec<Scenario<M>> {
     let Scenario { model, start, operations } = scenario;
     let mut shortest = BTreeMap::<_, Scenario<M>>::new();
-    // A program in another language needs too long for so many.
-    for index in (0..NEAR_RUNS).take_while(|_| model.searches_continuations() && proceed()) {
-        let mut near = scenario.with(model.near(*start, operations, index));
+    let draw = SimilarRuns::usual(model).near;
+    let runs = if model.facts().has_slow_steps { 0 } else { NEAR_RUNS };
+    for index in (0..runs).take_while(|_| proceed()) {
+        let mut near = scenario.with(draw(model, (*start, operations), index));
         let Some(first) = first_failure(&near, selection) else { continue };
         near.operations.truncate(first.operation);
         if shortest.get(&first.property()).is_none_or(|it| first.operation < it.operations.len()) {

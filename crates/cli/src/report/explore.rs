@@ -13,6 +13,7 @@ use highwater_engine::model::{Checked, Class, Parameter};
 use highwater_engine::result::Verdict;
 use highwater_engine::scenario::ScenarioFile;
 use highwater_engine::test_scope::{Method, TestScope};
+use highwater_registry::options::OptionEffects;
 use highwater_types::{PropertyId, Selection};
 
 /// A finished exploration.
@@ -70,7 +71,7 @@ impl<'e, M: Checked> ExploreReport<'e, M> {
 
     /// The part of the state that the model deliberately omits from its identity.
     fn overlooks(&self) -> Option<&'static str> {
-        self.exploration.model.overlooks()
+        self.exploration.model.facts().overlooks
     }
 
     /// Whether an invariant is violated, or no state satisfies a reachability property.
@@ -136,8 +137,9 @@ impl<'e, M: Checked> ExploreReport<'e, M> {
     fn left_out(&self) -> Vec<&'static str> {
         let Exploration { model, bounds, .. } = self.exploration;
         let classes = (0..).map(Class).zip(model.facts().classes);
+        let OptionEffects { excludes, .. } = OptionEffects::usual(*model);
         let left_out =
-            classes.filter(|&(it, _)| !bounds.offers(it) && model.excludes(it).is_none());
+            classes.filter(|&(it, _)| !bounds.offers(it) && excludes(model, it).is_none());
         left_out.map(|(_, name)| *name).collect()
     }
 
@@ -157,7 +159,7 @@ impl<'e, M: Checked> ExploreReport<'e, M> {
     /// The selected checks, and parts of them, that only the skipped second phase makes.
     fn skipped(&self) -> Vec<&'static str> {
         let Exploration { model, second_phase, .. } = *self.exploration;
-        if second_phase || !model.run_facts().has_second_phase {
+        if second_phase || model.run_facts().later_phases.is_none() {
             return Vec::new();
         }
         let checked = self.names(self.explored.checked, |_| true);
@@ -170,7 +172,7 @@ impl<'e, M: Checked> ExploreReport<'e, M> {
             ),
             (
                 PropertyId::AckedDurability,
-                model.has_nodes(),
+                model.facts().has_nodes,
                 "a part of acked-durability (acked-on-no-node: acknowledged writes that every node loses)",
             ),
         ];
@@ -196,5 +198,5 @@ impl<'e, M: Checked> ExploreReport<'e, M> {
 pub(super) fn configuration_of<M: Checked>(model: &M, is_omitted: &dyn Fn(&str) -> bool) -> String {
     let is_told = |one: &Parameter<M>| one.is_told(model) && !is_omitted(one.name());
     let words = |one: Parameter<M>| format!("{} {}", one.heading(), one.in_words(model));
-    model.own_parameters().into_iter().filter(is_told).map(words).collect::<Vec<_>>().join(", ")
+    model.parameters().into_iter().filter(is_told).map(words).collect::<Vec<_>>().join(", ")
 }

@@ -14,7 +14,7 @@
 //! #     type Operation = i8;
 //! #     type Answer = ();
 //! #
-//! #     fn parameters() -> Vec<Parameter<Self>> {
+//! #     fn parameters(&self) -> Vec<Parameter<Self>> {
 //! #         vec![Parameter::number("limit", "How far it may count", 0..=99, |it: &mut Self| &mut it.limit)]
 //! #     }
 //! #
@@ -55,7 +55,7 @@ use crate::report::Finding;
 use highwater_engine::model::{Checked, Model, Outcome};
 use highwater_engine::run::{Failure, Scenario, caught};
 use highwater_engine::search::shrink::{Shrinker, Target};
-use highwater_engine::search::{SequenceOptions, Source, Tally};
+use highwater_engine::search::{SequenceOptions, Sequences, Source, Tally};
 use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::sample::Index;
@@ -129,7 +129,7 @@ pub fn check<M: Checked>(model: &M, operations: RangeInclusive<usize>) {
     require_usable(model);
     let operations = *operations.start() as u32..=*operations.end() as u32;
     let options = SequenceOptions { operations, ..SequenceOptions::default() };
-    let source = M::usual_sequences().source(model, &options);
+    let source = Sequences::usual(model).source(model, &options);
     let config = ProptestConfig::default();
     let sequences = SEQUENCES_MIN.max(config.cases.into());
     let seed = if let RngSeed::Fixed(seed) = config.rng_seed { seed } else { 0 };

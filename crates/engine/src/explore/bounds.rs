@@ -58,12 +58,12 @@ pub enum BadBounds {
 
 impl Bounds {
     /// No bounds: every operation that the model offers, any number of times.
-    pub fn none<M: Model>() -> Self {
-        Self::all_of(M::classes())
+    pub fn none(model: &impl Model) -> Self {
+        Self::all_of(model.facts().classes)
     }
 
     /// Like [`Bounds::none`], for classes with these names.
-    pub fn all_of(classes: &[&str]) -> Self {
+    fn all_of(classes: &[&str]) -> Self {
         let text = classes.join(",");
         let classes = vec![Offer::Unbounded; classes.len()];
         Self { classes, limits: ArrayVec::new(), are_open: true, text }
@@ -74,8 +74,8 @@ impl Bounds {
     ///
     /// # Errors
     /// A name that is unknown or repeated, or a wrong number.
-    pub fn parse<M: Model>(text: &str) -> Result<Self, BadBounds> {
-        Self::parse_of(M::classes(), text)
+    pub fn parse(model: &impl Model, text: &str) -> Result<Self, BadBounds> {
+        Self::parse_of(model.facts().classes, text)
     }
 
     /// Like [`Bounds::parse`], for classes with these names.
@@ -127,12 +127,8 @@ impl Bounds {
     }
 
     /// Bounds that allow each class of operations as often as it occurs in `operations`.
-    pub fn of<M: Model>(operations: &[M::Operation]) -> Self {
-        Self::among::<M>(M::classes(), operations)
-    }
-
-    /// Like [`Bounds::of`], for classes with these names.
-    pub fn among<M: Model>(classes: &[&str], operations: &[M::Operation]) -> Self {
+    pub fn of<M: Model>(model: &M, operations: &[M::Operation]) -> Self {
+        let classes = model.facts().classes;
         let count =
             |class| operations.iter().filter(|&operation| M::class(operation) == class).count();
         let parts = classes.iter().enumerate().map(|(class, name)| (name, count(Class(class))));

@@ -35,7 +35,7 @@ pub fn certify<M: Checked>(
     let depth_max = operations.len().saturating_sub(1).min(limits.depth_max);
     let exploration = Exploration {
         model: &scenario.model,
-        bounds: Bounds::among::<M>(scenario.model.facts().classes, operations),
+        bounds: Bounds::of(&scenario.model, operations),
         selection: needed_for(property, &scenario.model),
         second_phase: failure.phase != Phase::Operations,
         // To find panics, all properties are checked. Their violations must not end the exploration.

@@ -26,7 +26,7 @@ pub struct Counts {
 }
 
 impl Counts {
-    pub(super) fn new<M: Model>() -> Self {
+    pub(super) fn new(model: &impl Model) -> Self {
         Self {
             generated: 0,
             halted: 0,
@@ -34,7 +34,7 @@ impl Counts {
             tested: vec![0; PROPERTIES_MAX],
             undecided: Selection::NONE,
             branches: 0,
-            applied: vec![0; M::classes().len()],
+            applied: vec![0; model.facts().classes.len()],
         }
     }
 

@@ -178,7 +178,7 @@ impl<M: Checked> ErasedModel for TypedModel<'_, M> {
     }
 
     fn no_counts(&self) -> Counts {
-        Counts::new::<M>()
+        Counts::new(self.space.model)
     }
 
     fn properties(&self) -> Vec<PropertyId> {

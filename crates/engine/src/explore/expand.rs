@@ -157,7 +157,7 @@ impl<M: Checked> LevelExpander<'_, '_, M> {
         buffers: &mut Buffers<M>,
         is_careful: bool,
     ) -> Expanded {
-        let mut expanded = Expanded::new(piece.states.len(), Counts::new::<M>());
+        let mut expanded = Expanded::new(piece.states.len(), Counts::new(self.space.model));
         let Buffers { words, recent, path, offered, chosen, refusals, recoveries } = buffers;
         // `recent` may hold successors from a later piece. They must not be skipped here, because a state belongs to
         // its first parent.

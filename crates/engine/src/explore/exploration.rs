@@ -62,9 +62,9 @@ impl<'m, M: Checked> Exploration<'m, M> {
     pub fn of(model: &'m M) -> Self {
         Self {
             model,
-            bounds: Bounds::all_of(model.facts().classes),
+            bounds: Bounds::none(model),
             selection: model.usual(),
-            second_phase: model.run_facts().has_second_phase,
+            second_phase: model.run_facts().later_phases.is_some(),
             keep_going: false,
             fingerprint_bits: 64,
             symmetries: Vec::new(),

@@ -3,6 +3,7 @@
 use crate::explore::checkpoint::Checkpoint;
 use crate::explore::erased::{Plan, TypedModel};
 use crate::explore::error::Trouble;
+use crate::explore::expander::expander;
 use crate::explore::exploration::Exploration;
 use crate::explore::explored::{Explored, Progress};
 use crate::explore::frontier::Frontier;
@@ -59,7 +60,7 @@ impl<M: Checked> Exploration<'_, M> {
         on_progress: &mut dyn FnMut(Progress),
     ) -> Result<Explored<M>, Trouble> {
         let typed = TypedModel::of(self);
-        let expander = self.model.expander(self);
+        let expander = expander(self);
         let plan = Plan::of(self, &typed, &*expander);
         // Shortens the lifetime to that of the plan.
         let workers = workers.map(|workers| -> &mut dyn Team { workers });

@@ -38,8 +38,7 @@ impl Identity {
         bounds: &Bounds,
         others: &[(&str, Value)],
     ) -> Self {
-        let parameters =
-            model.own_parameters().iter().map(|it| (it.name(), it.get(model))).collect();
+        let parameters = model.parameters().iter().map(|it| (it.name(), it.get(model))).collect();
         let today = Today::of(model);
         let name = model.name();
         let title = model.title();

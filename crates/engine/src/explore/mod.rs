@@ -52,7 +52,7 @@ pub use counts::Counts;
 pub(crate) use disk::Journal;
 pub use error::Trouble;
 #[doc(hidden)]
-pub use expander::{Expand, Expander, Work};
+pub use expander::{Expand, Expander, Expanding, Work, expander};
 #[doc(hidden)]
 pub use exploration::obstacle;
 pub use exploration::{Exploration, Limits};

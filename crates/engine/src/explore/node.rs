@@ -106,7 +106,7 @@ impl<M: Checked> Space<'_, M> {
         findings: &mut Findings,
     ) -> Outcome<M::Answer> {
         let Node { state, ghost, used } = node;
-        let outcome = self.model.apply_offered(state, operation, ghost, findings);
+        let outcome = self.model.apply_offered(None, state, operation, ghost, findings);
         if !self.bounds.are_open() && !outcome.is_refused() {
             self.bounds.count(M::class(operation), used);
         }
@@ -132,7 +132,8 @@ impl<M: Checked> Space<'_, M> {
         findings: &mut Findings,
     ) -> Outcome<M::Answer> {
         let Node { state, ghost, used } = node;
-        let outcome = self.model.apply_after(&before.state, state, operation, ghost, findings);
+        let outcome =
+            self.model.apply_offered(Some(&before.state), state, operation, ghost, findings);
         if !self.bounds.are_open() && !outcome.is_refused() {
             self.bounds.count(M::class(operation), used);
         }

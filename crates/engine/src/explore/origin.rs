@@ -93,7 +93,7 @@ impl Origin {
     /// If this build does not support the configuration.
     pub fn configure<M: Model>(&self, mut model: M) -> Result<M, BadParameter> {
         let current = self.migrated(&Today::of(&model));
-        for parameter in model.own_parameters() {
+        for parameter in model.parameters() {
             let text = current.0["parameters"][parameter.name()].as_str();
             if let Some(value) = text.and_then(|text| serde_json::from_str(text).ok()) {
                 let set = parameter.set(&mut model, &value);
@@ -102,7 +102,7 @@ impl Origin {
         }
         for rule in current.texts("without") {
             let is_on = |one: &Rule<M>| one.name() == rule && one.is_on(&model) == Some(true);
-            if model.own_rules().iter().any(is_on) {
+            if model.rules().iter().any(is_on) {
                 model = without(&model, rule)?;
             }
         }

@@ -142,7 +142,7 @@ impl<'g, M: Checked> GoalDetector<'g, M> {
         let known = start.failures().iter().map(Failure::property).collect();
         let (panel, vocabulary, if_left) = Default::default();
         let mut detector = Self { model, goal, known, if_left, panel, vocabulary };
-        if model.run_facts().has_second_phase {
+        if model.run_facts().later_phases.is_some() {
             let end = ended(start);
             let new = end.failures().iter().filter(|one| !detector.known.contains(&one.property()));
             let new: Vec<_> = new.collect();
@@ -165,7 +165,8 @@ impl<'g, M: Checked> GoalDetector<'g, M> {
             Some(self.in_words(new))
         };
         let at_once = new(run).map(|what| (what, false));
-        let at_the_end = || self.model.run_facts().has_second_phase.then(|| new(&ended(run)))?;
+        let at_the_end =
+            || self.model.run_facts().later_phases.is_some().then(|| new(&ended(run)))?;
         at_once.or_else(|| at_the_end().map(|what| (what, true)))
     }
 

@@ -13,7 +13,7 @@ use std::fmt;
 impl<M: Liveness> Steps<'_, M> {
     /// Audits the states that were found with this number of steps. Returns the first broken requirement.
     pub(super) fn audit(&self, store: &StateStore<'_, M>, steps: usize) -> Option<String> {
-        if self.model.overlooks().is_some() {
+        if self.model.facts().overlooks.is_some() {
             return None;
         }
         let starts = store.levels();

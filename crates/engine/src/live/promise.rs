@@ -12,6 +12,11 @@ pub trait Liveness: Model {
     /// The fairness conditions, at most 64. If a promise is about steps, each object of each promise lowers this limit
     /// by two. Without any condition, a run may stop at any point.
     fn fairness(&self) -> Vec<Fairness<Self>>;
+
+    /// The default configuration and bounds for liveness checks, if they are not those for explorations.
+    fn for_liveness(&self) -> Option<(Self, &'static str)> {
+        None
+    }
 }
 
 type Condition<M> = fn(&M, &<M as Model>::State) -> bool;

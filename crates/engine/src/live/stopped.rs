@@ -35,7 +35,7 @@ pub(super) fn gap_of<M: Model>(
             Strength::Strong => blocked.find_map(|it| it),
         }
     })?;
-    let name = M::classes()[class];
+    let name = model.facts().classes[class];
     let gap = Cause::Limit.gap(format!("the bound on {name} is used up, and has stopped this run"));
     Some(gap.closed_by(format!("--operations {}", bounds.lifting(name))))
 }

@@ -61,8 +61,8 @@ pub trait Declared: Clone + Debug + Send + Sync + 'static {
 /// # }
 ///
 /// let model = PrimaryBackup { writes: 3, wait_for_backup: true };
-/// assert_eq!(PrimaryBackup::parameters()[0].help(), "How many writes there are at most");
-/// assert_eq!(PrimaryBackup::rules()[0].name(), "wait-for-backup");
+/// assert_eq!(model.parameters()[0].help(), "How many writes there are at most");
+/// assert_eq!(model.rules()[0].name(), "wait-for-backup");
 /// assert_eq!(model.name(), "primary-backup");
 /// ```
 ///

@@ -12,9 +12,12 @@ pub use parts::{Drawn, Recurring, Reducible, Shrinkable};
 #[doc(hidden)]
 pub use parts::{Parts, Probe, Without};
 
-use crate::model::{self, Footprint, Identity, Model, Outcome, Parameter, Places, Rule, Words};
+use crate::model::{
+    self, Capabilities, Facts, Footprint, Identity, Model, Outcome, Parameter, Places, Rule, Words,
+};
 use crate::panel::{Legend, Panel, Story};
 use crate::property::{Properties, Property};
+use crate::search::shrink::Shrinking;
 use crate::symmetry::{self, Symmetry};
 use highwater_types::Renaming;
 use std::fmt::Debug;
@@ -143,15 +146,23 @@ impl<M: StateMachine> Model for M {
         M::declared_name()
     }
 
-    fn usual_length(&self) -> Option<RangeInclusive<u32>> {
-        self.run_length()
+    fn facts(&self) -> Facts {
+        let legend = M::parts().drawing.map_or_else(Legend::default, |drawing| (drawing.legend)());
+        Facts { usual_length: self.run_length(), legend, ..Facts::of::<M>() }
     }
 
-    fn parameters() -> Vec<Parameter<M>> {
+    fn capabilities(&self) -> Capabilities<M> {
+        let Some((simpler_operations, merged)) = M::parts().shrinking else {
+            return Capabilities::new();
+        };
+        Capabilities::new().with(Shrinking { simpler_operations, merged, ..Shrinking::default() })
+    }
+
+    fn parameters(&self) -> Vec<Parameter<M>> {
         M::declared_parameters()
     }
 
-    fn rules() -> Vec<Rule<M>> {
+    fn rules(&self) -> Vec<Rule<M>> {
         M::declared_rules()
     }
 
@@ -185,20 +196,6 @@ impl<M: StateMachine> Model for M {
     fn footprint(&self, state: &State<M>, operation: &Operation<M>) -> Footprint {
         let all = Footprint::new(Places::ALL, Places::ALL);
         M::parts().reduction.map_or(all, |(_, footprint)| footprint(self, state, operation))
-    }
-
-    fn simpler_operations(operation: &Operation<M>, simpler: &mut Vec<Operation<M>>) {
-        if let Some((simplify, _)) = M::parts().shrinking {
-            simplify(operation, simpler);
-        }
-    }
-
-    fn merged(first: &Operation<M>, second: &Operation<M>) -> Option<Operation<M>> {
-        M::parts().shrinking.and_then(|(_, merged)| merged(first, second))
-    }
-
-    fn legend() -> Legend {
-        M::parts().drawing.map_or_else(Legend::default, |drawing| (drawing.legend)())
     }
 
     fn draw(&self, state: &State<M>, panel: &mut Panel) {

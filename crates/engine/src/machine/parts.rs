@@ -68,8 +68,8 @@ pub struct Drawing<M: StateMachine> {
 
 type Reduction<M> = (fn(&M) -> Vec<Operation<M>>, fn(&M, &State<M>, &Operation<M>) -> Footprint);
 type Shrinking<M> = (
-    fn(&Operation<M>, &mut Vec<Operation<M>>),
-    fn(&Operation<M>, &Operation<M>) -> Option<Operation<M>>,
+    fn(&M, &Operation<M>, &mut Vec<Operation<M>>),
+    fn(&M, &Operation<M>, &Operation<M>) -> Option<Operation<M>>,
 );
 type Future<M> = fn(&M, &State<M>, &mut Words);
 
@@ -98,8 +98,10 @@ impl<M: Drawn> Probe<M> {
 
 impl<M: Shrinkable> Probe<M> {
     /// [`Shrinkable`].
-    pub const SHRINKING: Option<Shrinking<M>> =
-        Some((<M as Shrinkable>::simpler_operations, <M as Shrinkable>::merged));
+    pub const SHRINKING: Option<Shrinking<M>> = Some((
+        |_, operation, simpler| M::simpler_operations(operation, simpler),
+        |_, first, second| M::merged(first, second),
+    ));
 }
 
 impl<M: Reducible> Probe<M> {

@@ -59,10 +59,10 @@ struct Known {
 
 impl Today {
     pub(crate) fn of<M: Model>(model: &M) -> Self {
-        let parameters = model.own_parameters().into_iter();
+        let parameters = model.parameters().into_iter();
         let parameters =
             parameters.map(|it| Known { name: it.name(), scope: it.scope(), usual: it.usual });
-        let rules = model.own_rules().iter().map(Rule::name).collect();
+        let rules = model.rules().iter().map(Rule::name).collect();
         Self { model: model.name(), parameters: parameters.collect(), rules }
     }
 

@@ -8,7 +8,7 @@ use highwater_base::text::expected;
 /// # Errors
 /// The first invalid parameter, and the reason.
 pub fn check_parameters<M: Model>(model: &mut M) -> Result<(), BadParameter> {
-    model.own_parameters().iter().try_for_each(|parameter| {
+    model.parameters().iter().try_for_each(|parameter| {
         let value = parameter.get(model);
         parameter.set(model, &value).map_err(|reason| BadParameter::new(parameter.name(), reason))
     })
@@ -16,13 +16,13 @@ pub fn check_parameters<M: Model>(model: &mut M) -> Result<(), BadParameter> {
 
 /// The names of the disabled rules.
 pub fn rules_off<M: Model>(model: &M) -> Vec<&'static str> {
-    let off = model.own_rules().into_iter().filter(|rule| rule.is_on(model) == Some(false));
+    let off = model.rules().into_iter().filter(|rule| rule.is_on(model) == Some(false));
     off.map(|rule| rule.name()).collect()
 }
 
 /// The rules that differ from the unchanged protocol, as the end of a title.
 pub(super) fn unusual_rules<M: Model>(model: &M) -> String {
-    let rules = model.own_rules();
+    let rules = model.rules();
     let workarounds = || rules.iter().filter(|it| it.is_workaround() && it.is_optional());
     let has_all =
         workarounds().count() > 1 && workarounds().all(|it| it.is_on(model) == Some(true));
@@ -36,7 +36,7 @@ pub(super) fn unusual_rules<M: Model>(model: &M) -> String {
 
 /// The enabled rules.
 pub fn rules_on<M: Model>(model: &M) -> Vec<Rule<M>> {
-    model.own_rules().into_iter().filter(|rule| rule.is_on(model) == Some(true)).collect()
+    model.rules().into_iter().filter(|rule| rule.is_on(model) == Some(true)).collect()
 }
 
 /// Finds a parameter and a value with which the model satisfies `condition`. Tries each named value. For a parameter
@@ -45,7 +45,7 @@ pub fn choice_for<M: Model>(
     model: &M,
     condition: impl Fn(&M) -> bool,
 ) -> Option<(Parameter<M>, &'static str)> {
-    model.own_parameters().into_iter().find_map(|parameter| {
+    model.parameters().into_iter().find_map(|parameter| {
         let switched_on = parameter.is_usual(model).then_some("1");
         let choice = parameter.choices().iter().copied().chain(switched_on).find(|choice| {
             let mut chosen = model.clone();
@@ -70,7 +70,7 @@ pub fn ablated<M: Model>(model: &M, rule: &Rule<M>) -> Result<M, BadParameter> {
 /// # Errors
 /// The model has no such rule; the error lists the known ones.
 pub fn without<M: Model>(model: &M, name: &str) -> Result<M, BadParameter> {
-    let rules = model.own_rules();
+    let rules = model.rules();
     let known = rules.iter().filter(|rule| rule.is_on(model).is_some());
     let rule = known.clone().find(|rule| rule.name() == name);
     rule.map(|rule| rule.taken_from(model)).ok_or_else(|| {
@@ -90,7 +90,7 @@ pub fn without<M: Model>(model: &M, name: &str) -> Result<M, BadParameter> {
 /// # Errors
 /// The model has no such rule, or no variant in which it is enabled.
 pub fn with_rule<M: Model>(model: &M, name: &str) -> Result<M, BadParameter> {
-    let rules = model.own_rules();
+    let rules = model.rules();
     let title = model.title();
     let Some(rule) = rules.iter().find(|rule| rule.name() == name) else {
         if name == KNOWN_BUGS && rules.iter().any(Rule::is_workaround) {

@@ -43,7 +43,7 @@ impl Fixed {
     #[doc(hidden)]
     pub fn are_equal_in<M: Model>(&self, one: &M, other: &M) -> bool {
         self.0.is_none()
-            || one.own_parameters().iter().all(|parameter| {
+            || one.parameters().iter().all(|parameter| {
                 !self.contains(parameter.name()) || parameter.get(one) == parameter.get(other)
             })
     }

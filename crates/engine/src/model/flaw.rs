@@ -17,8 +17,8 @@ pub fn flaw<M: Checked>(model: &M) -> Option<String> {
         Ok(properties) => properties,
         Err(why) => return Some(format!("its properties cannot be listed: {why}")),
     };
-    let parameters: Vec<_> = model.own_parameters().iter().map(Parameter::name).collect();
-    let rules: Vec<_> = model.own_rules().iter().map(Rule::name).collect();
+    let parameters: Vec<_> = model.parameters().iter().map(Parameter::name).collect();
+    let rules: Vec<_> = model.rules().iter().map(Rule::name).collect();
     if let Some(flaw) = flaw_in_lists(&properties, &model.facts(), parameters, rules) {
         return Some(flaw);
     }

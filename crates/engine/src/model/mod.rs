@@ -1,8 +1,8 @@
 //! The trait [`Model`]: a protocol as a state machine, for all engines.
 
+mod capabilities;
 mod checked;
 mod configure;
-mod continuation;
 mod facts;
 mod fixed;
 mod flaw;
@@ -10,7 +10,6 @@ mod footprint;
 mod identity;
 mod later_phase;
 mod name;
-mod nearby;
 mod operation;
 mod outcome;
 mod parameter;
@@ -18,11 +17,11 @@ mod recoveries;
 mod rule;
 mod starts;
 
+pub use capabilities::{Capabilities, Capability};
 pub use checked::Checked;
 pub use configure::without;
 #[doc(hidden)]
 pub use configure::{ablated, check_parameters, choice_for, rules_off, rules_on, with_rule};
-#[doc(hidden)]
 pub use facts::{Facts, RunFacts};
 pub use fixed::Fixed;
 pub use flaw::BRANCHES_MAX;
@@ -33,8 +32,6 @@ pub use identity::{Identity, Words};
 pub(crate) use later_phase::Listener;
 pub use later_phase::{Aftermath, ENDED, LaterPhase};
 pub(crate) use name::name_of;
-#[doc(hidden)]
-pub use nearby::run_near;
 pub use operation::{BadOperation, Class, Kind, Operation, rows};
 pub use outcome::Outcome;
 #[doc(hidden)]
@@ -45,18 +42,15 @@ pub use rule::{KNOWN_BUGS, Rule};
 #[doc(hidden)]
 pub use starts::starts_of;
 
-use crate::panel::{Legend, Panel, Story};
-use highwater_base::panics::caught;
-use highwater_types::{PropertyId, Renaming};
+use crate::panel::{Panel, Story};
+use highwater_types::Renaming;
 use serde_json::Value;
 use std::fmt::Debug;
-use std::hint::black_box;
-use std::ops::{Add, RangeInclusive};
 
 /// A protocol, with its configuration.
 ///
-/// Implement six items: three types, the initial states, the operations, and their effect. All other methods have
-/// correct defaults; override them for options, speed or output. Every [`StateMachine`](crate::machine::StateMachine)
+/// Implement the first six items: three types, the initial states, the operations, and their effect. All other
+/// methods have correct defaults; override them for options, speed or output. Every [`StateMachine`](crate::machine::StateMachine)
 /// is a model automatically.
 ///
 /// # Contract
@@ -81,28 +75,33 @@ pub trait Model: Clone + Debug + Send + Sync + 'static {
     /// [`Model::REFUSAL_CHANGES_STATE`] is true.
     fn apply(&self, state: &mut Self::State, operation: &Self::Operation) -> Outcome<Self::Answer>;
 
+    // ---- describing ----
+
     /// The model's name on the command line and in files. By default it comes from the type: `two-phase-commit`
     /// for `TwoPhaseCommit`. If you rename the type, return the old name here, so that existing files stay valid.
     fn name(&self) -> &'static str {
         name_of::<Self>()
     }
 
-    /// The relative frequency with which random searches draw operations of a kind.
-    fn weight(kind: Kind) -> u32 {
-        let _ = kind;
-        1
+    /// The model's name and its disabled rules.
+    fn title(&self) -> String {
+        format!("{}{}", self.name(), configure::unusual_rules(self))
     }
 
-    /// The number of operations in a random run. By default, a search tries 5 to 40, and longer runs as long as they
-    /// reach states that shorter ones do not.
-    fn usual_length(&self) -> Option<RangeInclusive<u32>> {
-        None
+    /// Plain facts about the model, such as its default bounds. Change some by `Facts { .., ..Facts::of::<Self>() }`.
+    fn facts(&self) -> Facts {
+        Facts::of::<Self>()
     }
 
-    // ---- configuration ----
+    /// What else the model can do, such as simplifying its counterexamples. See [`Capability`].
+    fn capabilities(&self) -> Capabilities<Self> {
+        Capabilities::new()
+    }
+
+    // ---- configuring ----
 
     /// The parameters: options of commands, and fields of scenario files.
-    fn parameters() -> Vec<Parameter<Self>> {
+    fn parameters(&self) -> Vec<Parameter<Self>> {
         Vec::new()
     }
 
@@ -115,46 +114,17 @@ pub trait Model: Clone + Debug + Send + Sync + 'static {
         check_parameters(self)
     }
 
-    /// The rules that can be disabled, one by one, to see which failure each prevents.
-    fn rules() -> Vec<Rule<Self>> {
-        Vec::new()
+    /// The parameters that the user has given. Only `AnyModel` stores them, so that all its sequences and all its
+    /// simpler configurations keep them.
+    #[doc(hidden)]
+    fn fixed_parameters(&self) -> Fixed {
+        Fixed::NONE
     }
 
-    /// Corrected variants of this model, closest first, with the same states and operations. They show which rules
-    /// would have prevented a violation. The default is the model with all rules made by [`Rule::new`] enabled; other
-    /// rules cannot be enabled automatically.
-    fn corrected_variants(&self) -> Vec<Self> {
-        let mut corrected = self.clone();
-        for rule in Self::rules() {
-            if rule.is_on(self) == Some(false) {
-                corrected = rule.enabled_in(corrected);
-            }
-        }
-        vec![corrected]
-    }
-
-    /// Adapts a state that was reached under other rules. Needed only if states contain rules.
-    fn take_over(&self, state: &mut Self::State) {
-        let _ = state;
-    }
-
-    /// The model's name and its disabled rules.
-    fn title(&self) -> String {
-        format!("{}{}", self.name(), configure::unusual_rules(self))
-    }
-
-    /// This configuration with the rules of `other`. Other parameters are kept.
-    #[must_use]
-    fn under_rules_of(&self, other: &Self) -> Self {
-        let mut model = self.clone();
-        for rule in Self::rules() {
-            model = match rule.is_on(other) {
-                Some(true) => rule.enabled_in(model),
-                Some(false) => rule.taken_from(&model),
-                None => model,
-            };
-        }
-        model
+    /// Sets [`Model::fixed_parameters`]. `AnyModel` also tells its model, which may name the others in a report.
+    #[doc(hidden)]
+    fn fix_parameters(&mut self, fixed: Fixed) {
+        drop(fixed);
     }
 
     /// The default configuration for explorations: small, so that there are few states.
@@ -178,29 +148,58 @@ pub trait Model: Clone + Debug + Send + Sync + 'static {
         self.clone()
     }
 
-    /// The default bounds of an exploration, as in `write=2,tick`; empty for all operations, without bounds.
-    fn usual_bounds() -> &'static str {
-        ""
+    // ---- rules ----
+
+    /// The rules that can be disabled, one by one, to see which failure each prevents.
+    fn rules(&self) -> Vec<Rule<Self>> {
+        Vec::new()
     }
 
-    /// Why this configuration never offers operations of a class, if so. A bound that names the class is then an error.
-    fn excludes(&self, class: Class) -> Option<String> {
-        let _ = class;
-        None
+    /// Corrected variants of this model, closest first, with the same states and operations. They show which rules
+    /// would have prevented a violation. The default is the model with all rules made by [`Rule::new`] enabled; other
+    /// rules cannot be enabled automatically.
+    fn corrected_variants(&self) -> Vec<Self> {
+        let mut corrected = self.clone();
+        for rule in self.rules() {
+            if rule.is_on(self) == Some(false) {
+                corrected = rule.enabled_in(corrected);
+            }
+        }
+        vec![corrected]
     }
 
-    /// The default configuration and bounds for liveness checks, if they are not those for explorations.
-    fn for_liveness(&self) -> Option<(Self, &'static str)> {
-        None
+    /// This configuration with the rules of `other`. Other parameters are kept.
+    #[must_use]
+    fn under_rules_of(&self, other: &Self) -> Self {
+        let mut model = self.clone();
+        for rule in self.rules() {
+            model = match rule.is_on(other) {
+                Some(true) => rule.enabled_in(model),
+                Some(false) => rule.taken_from(&model),
+                None => model,
+            };
+        }
+        model
     }
 
-    // ---- exploration ----
+    /// Adapts a state that was reached under other rules. Needed only if states contain rules.
+    fn take_over(&self, state: &mut Self::State) {
+        let _ = state;
+    }
+
+    // ---- stepping ----
 
     /// State number `start` of [`Model::initial`]. Override it if states are large, to avoid creating
     /// the others.
     #[inline]
     fn start(&self, start: usize) -> Option<Self::State> {
         self.initial().into_iter().nth(start)
+    }
+
+    /// Adds [`Model::operations`] to `offered`. Override it to avoid creating a list.
+    #[inline]
+    fn offer(&self, state: &Self::State, offered: &mut Vec<Self::Operation>) {
+        offered.extend(self.operations(state));
     }
 
     /// Whether a refused operation may change the state.
@@ -215,12 +214,6 @@ pub trait Model: Clone + Debug + Send + Sync + 'static {
         false
     }
 
-    /// Adds [`Model::operations`] to `offered`. Override it to avoid creating a list.
-    #[inline]
-    fn offer(&self, state: &Self::State, offered: &mut Vec<Self::Operation>) {
-        offered.extend(self.operations(state));
-    }
-
     /// Whether an exploration continues from `state`; bounds a model with infinitely many states. States out of bounds
     /// are checked and counted, but not expanded.
     fn is_within_bounds(&self, state: &Self::State) -> bool {
@@ -228,41 +221,19 @@ pub trait Model: Clone + Debug + Send + Sync + 'static {
         true
     }
 
-    /// The classes of operations that bounds of an exploration can name, by number. By default these are the kinds
-    /// of operations.
-    fn classes() -> &'static [&'static str] {
-        Self::Operation::kinds()
-    }
-
-    /// A description, in one sentence, of a class that is not a kind of operations.
-    fn describe_class(class: Class) -> &'static str {
-        let _ = class;
-        ""
-    }
-
-    /// The number of an operation's class in [`Model::classes`].
+    /// The number of an operation's class in [`Facts::classes`].
     #[inline]
     fn class(operation: &Self::Operation) -> Class {
         Class(operation.kind().0)
     }
 
-    /// Names the part of the state that [`Model::identify`] omits although behaviour depends on it. Explorations of
-    /// such a model may miss states and are never clean. Use this to reproduce a specification that makes the same
-    /// omission.
-    fn overlooks(&self) -> Option<&'static str> {
-        None
-    }
-
-    /// Branches of the protocol that a good search should reach, by number.
-    fn branches() -> &'static [&'static str] {
-        &[]
-    }
-
-    /// The [`Model::branches`] that the run to `state` has reached, as a bit mask.
+    /// The [`Facts::branches`] that the run to `state` has reached, as a bit mask.
     fn reached(state: &Self::State) -> u64 {
         let _ = state;
         0
     }
+
+    // ---- merging states ----
 
     /// Writes the identity of `state`. Override it if the identity depends on the model's configuration.
     #[inline]
@@ -314,90 +285,11 @@ pub trait Model: Clone + Debug + Send + Sync + 'static {
         Footprint::new(Places::ALL, Places::ALL)
     }
 
-    // ---- shrinking ----
-
-    /// The complexity of a run, besides its length. Shrinking accepts a change from the methods below only if the run
-    /// becomes shorter, or less complex at the same length. So shrinking always ends. Any measure is correct: each
-    /// simpler run is executed to see whether it still fails.
-    fn complexity(&self, operations: &[Self::Operation]) -> u64 {
-        let _ = operations;
-        Self::parameters().iter().fold(0, |all, one| all.saturating_add(one.excess(self)))
-    }
-
-    /// Adds simpler operations that may replace `operation`, the simplest first.
-    fn simpler_operations(operation: &Self::Operation, simpler: &mut Vec<Self::Operation>) {
-        let _ = (operation, simpler);
-    }
-
-    /// A single operation that may replace these two successive ones.
-    fn merged(first: &Self::Operation, second: &Self::Operation) -> Option<Self::Operation> {
-        let _ = (first, second);
-        None
-    }
-
-    /// Adds simpler configurations for the same operations. By default these have smaller numbers.
-    fn simpler(&self, simpler: &mut Vec<Self>) {
-        for parameter in Self::parameters() {
-            parameter.with_less(self, simpler);
-        }
-        simpler.retain_mut(|model| model.complete().is_ok());
-    }
-
-    /// Removes part number `part`, such as a node. The number is less than [`Model::parts`]. Returns the smaller model
-    /// and the remaining operations, or `None` if the part is needed.
-    fn without_part(
-        &self,
-        operations: &[Self::Operation],
-        part: usize,
-    ) -> Option<(Self, Vec<Self::Operation>)> {
-        let _ = (operations, part);
-        None
-    }
-
-    /// The number of parts that can be removed from a run.
-    fn parts(&self) -> usize {
-        0
-    }
-
-    /// The same run, with nodes, keys and similar ids renumbered in the order of their first use.
-    fn renamed(&self, operations: &[Self::Operation]) -> (Self, Vec<Self::Operation>) {
-        (self.clone(), operations.to_vec())
-    }
-
-    /// The recovery phase of a run as ordinary operations: faults stop, then some writes. With them a scenario can
-    /// show a violation that otherwise appears only in that phase.
-    fn written_out_recovery(&self) -> Vec<Self::Operation> {
-        Vec::new()
-    }
-
-    /// Like [`Model::written_out_recovery`], for a recovery that depends on the run.
-    fn written_out_recovery_after(
-        &self,
-        start: usize,
-        operations: &[Self::Operation],
-        awaited: Option<PropertyId>,
-    ) -> Vec<Self::Operation> {
-        let _ = (start, operations, awaited);
-        self.written_out_recovery()
-    }
-
     // ---- files and words ----
 
     /// The JSON of an operation in files.
     fn write_operation(&self, operation: &Self::Operation) -> Value {
         operation.to_json()
-    }
-
-    /// The operation that `operation` stands for in `state`, if operations can be named inexactly, as messages of nodes
-    /// can.
-    #[doc(hidden)]
-    fn resolved(
-        &self,
-        state: &Self::State,
-        operation: &Self::Operation,
-    ) -> Option<Self::Operation> {
-        let _ = (state, operation);
-        None
     }
 
     /// Reads an operation from a file. The model may learn names from it.
@@ -430,12 +322,7 @@ pub trait Model: Clone + Debug + Send + Sync + 'static {
         format!("{}::default()", std::any::type_name::<Self>())
     }
 
-    // ---- pictures ----
-
-    /// The names of the symbols in its pictures.
-    fn legend() -> Legend {
-        Legend::default()
-    }
+    // ---- drawing ----
 
     /// Draws a state. On entry, `panel` is empty or contains the picture of an earlier state.
     fn draw(&self, state: &Self::State, panel: &mut Panel) {
@@ -457,46 +344,5 @@ pub trait Model: Clone + Debug + Send + Sync + 'static {
     ) -> Outcome<Self::Answer> {
         let _ = story;
         self.apply(state, operation)
-    }
-
-    // ---- for `AnyModel`, which hides the type of the model ----
-
-    /// Facts about the type of the model.
-    #[doc(hidden)]
-    fn facts(&self) -> Facts {
-        Facts::of::<Self>()
-    }
-
-    /// Whether arithmetic overflow panics in the model's crate, instead of wrapping around.
-    #[doc(hidden)]
-    fn checks_overflow(&self) -> bool {
-        // This method is compiled in the crate that registers the model. Unlike `+`, `Add::add` follows the setting of
-        // that crate. If a panic cannot be caught, the test would end the program.
-        cfg!(panic = "unwind") && caught(|| Add::add(black_box(u8::MAX), black_box(1))).is_err()
-    }
-
-    /// [`Model::parameters`].
-    #[doc(hidden)]
-    fn own_parameters(&self) -> Vec<Parameter<Self>> {
-        Self::parameters()
-    }
-
-    /// [`Model::rules`].
-    #[doc(hidden)]
-    fn own_rules(&self) -> Vec<Rule<Self>> {
-        Self::rules()
-    }
-
-    /// The parameters that the user has given. Only `AnyModel` stores them, so that all its sequences and all its
-    /// simpler configurations keep them.
-    #[doc(hidden)]
-    fn fixed_parameters(&self) -> Fixed {
-        Fixed::NONE
-    }
-
-    /// Sets [`Model::fixed_parameters`]. `AnyModel` also tells its model, which may name the others in a report.
-    #[doc(hidden)]
-    fn fix_parameters(&mut self, fixed: Fixed) {
-        drop(fixed);
     }
 }

@@ -371,14 +371,17 @@ impl<M: Properties> Checked for M {
     }
 
     #[inline]
-    fn apply_after(
+    fn apply_offered(
         &self,
-        before: &M::State,
+        before: Option<&M::State>,
         state: &mut M::State,
         operation: &M::Operation,
         ghost: &mut PropertyGhost<M>,
         findings: &mut Findings,
     ) -> Outcome<M::Answer> {
+        let Some(before) = before else {
+            return self.apply_watched(state, operation, ghost, findings);
+        };
         let before = PropertyGhost::<M>::LOOKS_AT_STEPS.then_some(before);
         ghost.apply(self, before, state, operation, findings)
     }

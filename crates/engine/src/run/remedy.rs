@@ -6,7 +6,7 @@
 
 use crate::model::{Aftermath, Checked, Rule, ablated};
 use crate::run::panics::needed_for;
-use crate::run::{Failure, NO_PANIC, Phase, Run, Scenario, watched};
+use crate::run::{Failure, NO_PANIC, Phase, Run, Scenario, can_violate, watched};
 use highwater_base::panics::caught;
 use highwater_types::PropertyId;
 
@@ -38,7 +38,7 @@ pub fn remedies<M: Checked>(scenario: &Scenario<M>, failure: &Failure) -> Vec<Re
     let is_lacking = |rule: &Rule<M>| {
         rule.is_on(&corrected) == Some(true) && rule.is_on(&scenario.model) != Some(true)
     };
-    let lacking: Vec<_> = scenario.model.own_rules().into_iter().filter(is_lacking).collect();
+    let lacking: Vec<_> = scenario.model.rules().into_iter().filter(is_lacking).collect();
     let named = |rule: &Rule<M>| (rule.name(), rule.statement());
     let less = |model: M, rule: &Rule<M>| ablated(&model, rule).unwrap_or(model);
     let mut found = Vec::new();
@@ -116,7 +116,7 @@ impl<M: Checked> Case<'_, M> {
             let corrected = self.corrected.offering_like(&self.scenario.operations);
             let run = self.run_under(model, after).under(&corrected);
             let property = Some(self.property).filter(|&it| it != NO_PANIC);
-            let search = || corrected.can_violate(run.state(), run.ghost(), property);
+            let search = || can_violate(&corrected, run.state(), run.ghost(), property);
             watched(run.trail.as_deref(), "a search that continues ", search)
         };
         self.is_averted(model, after) && caught(comes_later) == Ok(false)
@@ -124,7 +124,7 @@ impl<M: Checked> Case<'_, M> {
 
     /// The last operation before which switching to `model` prevents the violation. Switching at the start does.
     fn harm(&self, model: &M, failure: &Failure) -> Option<usize> {
-        if !model.switches_rules() {
+        if !model.facts().switches_rules {
             return Some(0);
         }
         if failure.phase != Phase::Operations && self.is_prevented(model, failure.operation) {

@@ -46,10 +46,10 @@ pub(super) fn of_a_namesake<M: Checked>(model: &M, file: &Value) -> Option<Strin
         return None;
     }
     let list = |field: &str| file[field].as_array().map_or(&[][..], Vec::as_slice);
-    let known: Vec<_> = model.own_parameters().iter().map(Parameter::name).collect();
+    let known: Vec<_> = model.parameters().iter().map(Parameter::name).collect();
     let parameters = file["parameters"].as_object().into_iter().flat_map(|all| all.keys());
     let parameters = unknown(parameters.map(String::as_str), &known);
-    let known: Vec<_> = model.own_rules().iter().map(Rule::name).collect();
+    let known: Vec<_> = model.rules().iter().map(Rule::name).collect();
     let rules = unknown(list("without").iter().filter_map(Value::as_str), &known);
     let all = list("operations");
     let mut reader = model.clone();

@@ -198,7 +198,7 @@ fn configure<M: Checked>(model: &mut M, fields: &mut Fields) -> Result<(), Probl
     let mut given = fields.object("parameters")?.unwrap_or_default();
     let inside = Path::field("parameters");
     let mut known = Vec::new();
-    let parameters = model.own_parameters();
+    let parameters = model.parameters();
     for parameter in parameters.iter().filter(|one| one.scope() != Scope::Offers) {
         known.push(parameter.name());
         if let Some(value) = given.remove(parameter.name()) {
@@ -222,7 +222,7 @@ fn configure<M: Checked>(model: &mut M, fields: &mut Fields) -> Result<(), Probl
         );
         return Err((inside.then(unknown.as_str()), reason));
     }
-    for rule in model.own_rules().iter().filter(|it| it.is_on_in_files) {
+    for rule in model.rules().iter().filter(|it| it.is_on_in_files) {
         *model = rule.enabled_in(model.clone());
     }
     let off = fields.list("without")?.unwrap_or_default();
@@ -233,8 +233,7 @@ fn configure<M: Checked>(model: &mut M, fields: &mut Fields) -> Result<(), Probl
         *model = without(model, name).map_err(|error| (path(), error.reason))?;
     }
     model.complete().map_err(|bad| {
-        let is_known =
-            model.own_parameters().iter().map(Parameter::name).any(|name| name == bad.name);
+        let is_known = model.parameters().iter().map(Parameter::name).any(|name| name == bad.name);
         let name = if is_known { bad.name.as_str() } else { "" };
         (inside.then(name), bad.reason)
     })

@@ -121,7 +121,7 @@ impl fmt::Display for Flaw {
 }
 
 /// The result of a batch of sequences.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub struct Batch {
     pub(super) tally: Tally,
     pub(super) groups: Groups,
@@ -137,10 +137,6 @@ pub(super) struct Round {
 }
 
 impl Batch {
-    pub(super) fn new<M: Checked>() -> Self {
-        Self { tally: Tally::new::<M>(), groups: Groups::default(), unsound: None }
-    }
-
     /// Whether a run has had a storm of messages, and so has taken a hundred times as long as others.
     pub(super) fn has_storm(&self) -> bool {
         self.groups.iter().any(|(it, _)| it.kind == STORM)
@@ -207,7 +203,7 @@ impl<M: Checked> Runner<M> {
         let (buffer, recorder) = Default::default();
         Self {
             job: job.clone(),
-            batch: Batch::new::<M>(),
+            batch: Batch::default(),
             buffer,
             recorder,
             counted: 0,
@@ -279,6 +275,7 @@ impl<M: Checked> Runner<M> {
         run.set_aftermath(self.aftermath);
         run.watch_for_panics(is_careful);
         let kinds = M::Operation::kinds().len();
+        let has_branches = !model.facts().branches.is_empty();
         let mut operations = 0;
         // Any step may be the last, so a violation is noted before the next.
         let mut noted = 0;
@@ -298,7 +295,7 @@ impl<M: Checked> Runner<M> {
             }
             if let Some(state) = model.abstract_state(run.state(), run.ghost()) {
                 recorder.state(state);
-            } else if M::branches().is_empty() {
+            } else if !has_branches {
                 let answer = tally.answers.mark(Answered::of::<M>(&outcome), kinds);
                 recorder.step(kind, answer);
             } else {
@@ -316,6 +313,9 @@ impl<M: Checked> Runner<M> {
                 run.pass(phase, listener.as_mut().map(|it| it as _));
                 note_new(run.failures());
             }
+        }
+        if tally.counted.is_empty() {
+            tally.counted.resize(model.run_facts().counted.len(), 0);
         }
         run.count(&mut tally.counted);
         let verdict = run.leave(buffer);

@@ -131,7 +131,7 @@ impl<S> Campaign<'_, S> {
     where
         S: Source<M>,
     {
-        let mut results = self.empty_results::<M>();
+        let mut results = self.empty_results();
         self.watched::<M, _>(sightings, |progress| {
             while results.ended == Ended::Complete && results.range.end < self.range.end {
                 let range = self.next_round::<M>(results.range.end);
@@ -201,7 +201,7 @@ impl<S> Campaign<'_, S> {
     where
         S: Source<M>,
     {
-        let mut results = self.empty_results::<M>();
+        let mut results = self.empty_results();
         let mut rounds_of_each = 1;
         while results.ended == Ended::Complete && results.range.end < self.range.end {
             let mut rounds = Vec::new();
@@ -214,7 +214,7 @@ impl<S> Campaign<'_, S> {
             let own: Vec<_> = self.watched::<M, _>(sightings, |progress| {
                 own.map(|round| self.round::<M>(round.clone(), &proceed, progress)).collect()
             });
-            for round in all_rounds::<M>(workers, &own, properties)? {
+            for round in all_rounds(workers, &own, properties)? {
                 // Rounds after the end of the search are ignored.
                 if results.ended == Ended::Complete {
                     self.take(round, &mut results);
@@ -226,10 +226,10 @@ impl<S> Campaign<'_, S> {
         Ok(results)
     }
 
-    fn empty_results<M: Checked>(&self) -> Results {
+    fn empty_results(&self) -> Results {
         Results {
             range: self.range.start..self.range.start,
-            tally: Tally::new::<M>(),
+            tally: Tally::default(),
             groups: Groups::default(),
             ended: Ended::Complete,
         }
@@ -253,7 +253,7 @@ impl<S> Campaign<'_, S> {
     where
         S: Source<M>,
     {
-        let mut round = Round { batch: Batch::new::<M>(), is_complete: true };
+        let mut round = Round { batch: Batch::default(), is_complete: true };
         let mut start = range.start;
         while start < range.end {
             let end = range.end.min(self.source.generation_end(start));

@@ -1,6 +1,6 @@
 //! Messages between workers about finished sequences.
 
-use crate::model::{Checked, Kind};
+use crate::model::Kind;
 use crate::run::{NO_PANIC, Phase};
 use crate::search::answered::Answered;
 use crate::search::batch::{Batch, Round, Unsound};
@@ -41,14 +41,14 @@ struct WireGroup {
 }
 
 /// The rounds of all workers, in order.
-pub(super) fn all_rounds<M: Checked>(
+pub(super) fn all_rounds(
     workers: &mut dyn Team,
     own: &[Round],
     properties: &[PropertyId],
 ) -> Result<Vec<Round>, Lost> {
     let wire: Vec<_> = own.iter().map(WireRound::of).collect();
     let all = hear_all(workers, &wire)?;
-    Ok(all.into_iter().flatten().map(|wire| wire.round::<M>(properties)).collect())
+    Ok(all.into_iter().flatten().map(|wire| wire.round(properties)).collect())
 }
 
 impl WireRound {
@@ -85,12 +85,10 @@ impl WireRound {
         }
     }
 
-    fn round<M: Checked>(self, properties: &[PropertyId]) -> Round {
-        let mut tally = Tally::new::<M>();
-        tally.sequences = self.sequences;
-        tally.operations = self.operations;
-        tally.halted = self.halted;
-        tally.counted = vec![0; self.counts[4].len()];
+    fn round(self, properties: &[PropertyId]) -> Round {
+        let Self { sequences, operations, halted, .. } = self;
+        let counted = vec![0; self.counts[4].len()];
+        let mut tally = Tally { sequences, operations, halted, counted, ..Tally::default() };
         let own = [
             tally.tested.as_mut_slice(),
             &mut tally.violated,

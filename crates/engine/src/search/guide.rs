@@ -112,7 +112,7 @@ impl<M: Model, G: Guide<M>> Source<M> for Guided<G> {
     {
         let any = self.0.model(&mut Dice::new(0, 0));
         let is_real = !any.facts().identity_is_complete;
-        let counted = any.run_facts().counted.len().max(M::counted().len());
+        let counted = any.run_facts().counted.len();
         let new_runner = || {
             let mut runner = Runner::new(&Job { check_determinism: true, ..job.clone() });
             runner.aftermath = Aftermath::BrieflyAfterAny;

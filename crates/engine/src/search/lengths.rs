@@ -22,7 +22,7 @@ const GROUP: u64 = 16;
 const RARER: u64 = 3;
 
 impl<M: Checked> Sequences<M> {
-    /// Like [`Sequences::source`], with the [usual length](Model::usual_length) of the model in place of the one in
+    /// Like [`Sequences::source`], with the [usual length](crate::model::Facts::usual_length) of the model in place of the one in
     /// `options`. Also returns the lengths.
     pub fn source_of_usual_length(
         &self,
@@ -31,7 +31,7 @@ impl<M: Checked> Sequences<M> {
     ) -> (Box<dyn Source<M> + Send>, RangeInclusive<u32>) {
         let source =
             |operations| self.source(model, &SequenceOptions { operations, ..options.clone() });
-        if let Some(lengths) = model.usual_length() {
+        if let Some(lengths) = model.facts().usual_length {
             return (source(lengths.clone()), lengths);
         }
         let short = SequenceOptions::default().operations;
@@ -112,7 +112,7 @@ impl<M: Model> Source<M> for Tiers<M> {
     where
         M: Checked,
     {
-        let mut all = Batch::new::<M>();
+        let mut all = Batch::default();
         let mut start = range.start;
         while start < range.end {
             let end = range.end.min(start.saturating_add(GROUP - start % GROUP));

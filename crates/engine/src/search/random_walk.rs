@@ -41,7 +41,8 @@ pub struct Walk<M: Model> {
 impl<M: Model> Walk<M> {
     /// A walk with the weights of the model.
     pub fn new(model: M, operations: RangeInclusive<u32>) -> Self {
-        let weights = (0..M::Operation::kinds().len()).map(|kind| M::weight(Kind(kind))).collect();
+        let weights =
+            (0..M::Operation::kinds().len()).map(Kind).map(model.facts().weight).collect();
         Self { model, weights, operations, choice: Choice::default() }
     }
 

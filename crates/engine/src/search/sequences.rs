@@ -1,6 +1,6 @@
 //! Generates random sequences of a model's operations.
 
-use crate::model::{Checked, Fixed, Kind, Model, Parameter, Scope};
+use crate::model::{Capability, Checked, Fixed, Kind, Model, Parameter, Scope};
 use crate::run::Scenario;
 use crate::search::{Batch, Job, Source, Walk};
 use std::fmt;
@@ -71,7 +71,14 @@ impl<M: Model> Default for Sequences<M> {
     }
 }
 
+impl<M: Model> Capability<M> for Sequences<M> {}
+
 impl<M: Model> Sequences<M> {
+    /// Those that `model` has registered, or else random walks.
+    pub fn usual(model: &M) -> Self {
+        Self::of(model).unwrap_or_default()
+    }
+
     /// Random walks with the weights of a profile.
     pub const fn walks(profiles: &'static [Profile]) -> Self {
         Self::drawn_with_fixed(profiles, |model, options, _| Box::new(Walk::with(model, options)))

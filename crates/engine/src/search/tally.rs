@@ -1,6 +1,6 @@
 //! Counters of a search. They can be summed over machines.
 
-use crate::model::{BRANCHES_MAX, Checked, Kind, Model, Operation, Outcome};
+use crate::model::{BRANCHES_MAX, Kind, Model, Operation, Outcome};
 use crate::run::Verdict;
 use crate::search::answered::Answered;
 use crate::search::unseen::Seen;
@@ -24,7 +24,7 @@ pub struct Tally {
     pub undecided: [u64; PROPERTIES_MAX],
     /// Sequences that reached each branch of the protocol.
     pub branches: [u64; BRANCHES_MAX],
-    /// The model's own counters at the end of a run: [`Checked::counted`].
+    /// The model's own counters at the end of a run: [`RunFacts::counted`](crate::model::RunFacts::counted).
     pub counted: Vec<u64>,
     /// The answers to operations.
     pub answers: Answers,
@@ -126,9 +126,8 @@ impl PartialEq for Answers {
 
 impl Eq for Answers {}
 
-impl Tally {
-    /// Counters at zero.
-    pub fn new<M: Checked>() -> Self {
+impl Default for Tally {
+    fn default() -> Self {
         Self {
             sequences: 0,
             operations: 0,
@@ -137,12 +136,14 @@ impl Tally {
             violated: [0; PROPERTIES_MAX],
             undecided: [0; PROPERTIES_MAX],
             branches: [0; BRANCHES_MAX],
-            counted: vec![0; M::counted().len()],
+            counted: Vec::new(),
             answers: Answers::default(),
             seen: Seen::default(),
         }
     }
+}
 
+impl Tally {
     /// Counts one operation.
     #[inline]
     pub(crate) fn count_outcome<M: Model>(&mut self, kind: Kind, outcome: &Outcome<M::Answer>) {
@@ -178,7 +179,7 @@ impl Tally {
         self.halted += other.halted;
         self.answers.add(&other.answers);
         self.seen.add(&other.seen);
-        // If the model's type is erased, the number of counters is unknown before the first batch.
+        // The number of counters is unknown before the first sequence.
         if self.counted.len() < other.counted.len() {
             self.counted.resize(other.counted.len(), 0);
         }

@@ -1,8 +1,11 @@
 //! A [`System`] for the engines.
 
 use crate::machine::Declared;
-use crate::model::{Checked, Identity, Kind, Model, Outcome, Parameter, Rule, Scope, Words};
+use crate::model::{
+    Capabilities, Checked, Facts, Identity, Model, Outcome, Parameter, Rule, Scope, Words,
+};
 use crate::property::{Listed, Property, PropertyGhost};
+use crate::search::shrink::Shrinking;
 use crate::search::{Guide, Guided, Sequences, Walk};
 use crate::system::{History, System, Trail};
 use highwater_base::dice::Dice;
@@ -10,7 +13,7 @@ use highwater_types::{Findings, PropertyId, Selection};
 use std::borrow::Cow;
 use std::fmt;
 use std::hash::Hash;
-use std::ops::{Deref, RangeInclusive};
+use std::ops::Deref;
 
 /// The model of a [`System`]: its configuration, and its seed.
 pub struct Real<S: System> {
@@ -152,32 +155,36 @@ impl<S: System> Model for Real<S> {
         S::Config::declared_name()
     }
 
-    fn weight(kind: Kind) -> u32 {
-        S::weight(kind)
+    fn facts(&self) -> Facts {
+        Facts { weight: S::weight, usual_length: Some(S::LENGTHS), ..Facts::of::<Self>() }
     }
 
-    fn usual_length(&self) -> Option<RangeInclusive<u32>> {
-        Some(S::LENGTHS)
+    fn capabilities(&self) -> Capabilities<Self> {
+        let sequences = Sequences::drawn_with_fixed(&[], |model, options, fixed| {
+            let walk = Walk::with(model, options);
+            Box::new(Guided(Seeded { walk, has_fixed_seed: fixed.contains("system_seed") }))
+        });
+        let shrinking = Shrinking { simpler_models: with_smaller_numbers, ..Shrinking::default() };
+        Capabilities::new().with(sequences).with(shrinking)
     }
 
-    fn parameters() -> Vec<Parameter<Self>> {
+    fn parameters(&self) -> Vec<Parameter<Self>> {
         let own = S::Config::declared_parameters().into_iter();
         let own = own.map(|one| one.seen_through(Self::config, |it| &mut it.config));
         own.chain([seed_parameter(|it: &mut Self| &mut it.seed).of(Scope::Drawn)]).collect()
     }
 
-    fn rules() -> Vec<Rule<Self>> {
+    fn rules(&self) -> Vec<Rule<Self>> {
         let own = S::Config::declared_rules().into_iter();
         own.map(|one| one.seen_through(Self::config, |it| &mut it.config)).collect()
     }
+}
 
-    /// As by default, but the only simpler seed is 0.
-    fn simpler(&self, simpler: &mut Vec<Self>) {
-        for parameter in Self::parameters() {
-            parameter.with_less(self, simpler);
-        }
-        simpler.retain(|model| model.seed == self.seed || model.seed == 0);
-    }
+/// As by default, but the only simpler seed is 0.
+fn with_smaller_numbers<S: System>(model: &Real<S>) -> Vec<Real<S>> {
+    let mut simpler = (Shrinking::default().simpler_models)(model);
+    simpler.retain(|it| it.seed == model.seed || it.seed == 0);
+    simpler
 }
 
 /// The list [`System::PROPERTIES`].
@@ -197,13 +204,6 @@ impl<S: System> Checked for Real<S> {
 
     fn must_be_seen(&self) -> Selection {
         Self::Ghost::must_be_seen()
-    }
-
-    fn usual_sequences() -> Sequences<Self> {
-        Sequences::drawn_with_fixed(&[], |model, options, fixed| {
-            let walk = Walk::with(model, options);
-            Box::new(Guided(Seeded { walk, has_fixed_seed: fixed.contains("system_seed") }))
-        })
     }
 
     fn watch(

@@ -2,7 +2,7 @@
 
 use highwater_base::debug_text::member;
 
-/// One of the [`actor_states`](crate::model::Checked::actor_states).
+/// A node with its disk and its timers, as the `Debug` text of a struct.
 #[derive(Clone, Copy, Debug)]
 pub struct NodeText<'t>(pub &'t str);
 

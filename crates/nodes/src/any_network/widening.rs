@@ -23,7 +23,7 @@ pub(super) fn widened<N: Node>(mut model: Nodes<N>) -> Nodes<N> {
 impl<N: Node> Widening<N> {
     pub(super) fn of(model: &Nodes<N>, fixed: &Fixed) -> Self {
         let wide = widened(model.clone());
-        let changes = Nodes::parameters().into_iter().filter_map(|parameter| {
+        let changes = Nodes::common_parameters().into_iter().filter_map(|parameter| {
             let [before, after] = [model, &wide].map(|it| parameter.get(it));
             (before != after).then_some((parameter, before, after))
         });

@@ -4,7 +4,7 @@ use crate::api::varying::Varied;
 use crate::process::declarations::Draw;
 use crate::world::setup::{COPIES, Setup};
 use crate::{Hosted, Node, Nodes};
-use highwater_engine::model::{Checked, Fixed, Model, Parameter, rules_off};
+use highwater_engine::model::{Fixed, Model, Parameter, rules_off};
 use highwater_invariants::MAX_NODES;
 use std::sync::Arc;
 
@@ -51,7 +51,7 @@ impl<N: Node> Nodes<N> {
 
     /// The model in each of [`Nodes::with_configurations`] that can keep the fixed parameters.
     pub(crate) fn configured(&self, fixed: &Fixed) -> Vec<Self> {
-        let mut kept = Self::parameters();
+        let mut kept = Self::common_parameters();
         kept.retain(|it| fixed.contains(it.name()));
         let each = self.configurations.iter().filter_map(|&(nodes, change)| {
             let mut model = self.clone();
@@ -80,7 +80,7 @@ impl<N: Node> Nodes<N> {
         let mut models = self.configured(fixed);
         models.push(self.clone());
         let by_values = Varied::of(self, fixed).changed(&models);
-        let mut all = Self::parameters();
+        let mut all = Self::common_parameters();
         all.retain(|parameter| {
             let usual = parameter.get(self);
             let mut of_draws = self.free_draws(fixed).filter_map(|draw| draw.get(parameter.name()));

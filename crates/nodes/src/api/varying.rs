@@ -4,7 +4,7 @@ use crate::{Node, Nodes};
 use highwater_base::dice::Dice;
 use highwater_base::text::expected;
 use highwater_engine::machine::Declared;
-use highwater_engine::model::{Checked, Fixed, Parameter, Scope};
+use highwater_engine::model::{Fixed, Parameter, Scope};
 use serde_json::Value;
 use std::collections::{BTreeMap, HashSet};
 use std::sync::Arc;

@@ -24,7 +24,7 @@ pub(crate) use hints::{hint, on_controller};
 pub(crate) use names::NodeNames;
 pub(crate) use own::FREE;
 pub(crate) use situations::{
-    SITUATIONS, kinds_of_tests, routinely_skipped, situation_bits, situations, situations_of_proofs,
+    kinds_of_tests, routinely_skipped, situation_bits, situations, situations_of_proofs,
 };
 pub(crate) use unjudged::Unjudged;
 

@@ -1,27 +1,18 @@
 //! Connects the checks of [`Nodes`] to the engines.
 
+use super::annotations::advice;
 use super::scope;
 use crate::checks::ghost::{Ghost, OwnGhost};
 use crate::checks::{self, Checks, NodeNames};
-use crate::generate::fuzz::StepBytes;
 use crate::model::recovery::Checking;
-use crate::progress::plan::STRESS;
-use crate::progress::{self, Executor, report};
-use crate::shrink::{follow, reschedule};
-use crate::world::setup::Setup;
+use crate::progress::{self, Executor};
 use crate::world::{Effects, tell};
-use crate::{Cluster, Fault, Node, Nodes, Step, generate, step};
-use highwater_engine::any_network::{Ladder, Task};
-use highwater_engine::bytes::Codec;
-use highwater_engine::model::{
-    Aftermath, Checked, Fixed, Kind, LaterPhase, Model, Outcome, Parameter, RunFacts, Words,
-};
+use crate::{Cluster, Node, Nodes, Step};
+use highwater_engine::model::{Aftermath, Checked, LaterPhase, Model, Outcome, RunFacts, Words};
 use highwater_engine::panel::{Notices, Story};
 use highwater_engine::run::{NO_PANIC, caught};
-use highwater_engine::search::Sequences;
-use highwater_engine::search::shrink::Target;
 use highwater_engine::symmetry;
-use highwater_engine::test_scope::{Method, Remarks, TestScope};
+use highwater_engine::test_scope::{Method, TestScope};
 use highwater_invariants::{Evidence, Findings, PropertyId, Renaming, Selection};
 
 impl<N: Node> Nodes<N> {
@@ -99,22 +90,9 @@ impl<N: Node> Checked for Nodes<N> {
         scope::of(self, method)
     }
 
-    fn remarks(&self, Ghost { checks, .. }: &Ghost<N>) -> Remarks {
-        let advice = checks::on_controller(&self.setup).filter(|_| checks.has_hit_controller);
-        Remarks { unjudged: checks.unjudged.gaps(&self.setup), advice }
-    }
-
     fn usual(&self) -> Selection {
         let all = Selection::of(&self.properties());
         if self.setup.declared.only_assertions { all.with(NO_PANIC) } else { all }
-    }
-
-    fn usual_sequences() -> Sequences<Self> {
-        generate::sequences()
-    }
-
-    fn usual_codec() -> Box<dyn Codec<Self>> {
-        Box::new(StepBytes)
     }
 
     fn must_be_seen(&self) -> Selection {
@@ -141,18 +119,16 @@ impl<N: Node> Checked for Nodes<N> {
         self.apply_checked(None, cluster, (step, &mut Effects::default()), ghost, findings)
     }
 
-    fn apply_after(
+    fn apply_offered(
         &self,
-        before: &Cluster<N>,
+        before: Option<&Cluster<N>>,
         cluster: &mut Cluster<N>,
         step: &Step,
         ghost: &mut Ghost<N>,
         findings: &mut Findings,
     ) -> Outcome {
-        self.apply_checked(Some(before), cluster, (step, &mut Effects::default()), ghost, findings)
+        self.apply_checked(before, cluster, (step, &mut Effects::default()), ghost, findings)
     }
-
-    const HAS_SECOND_PHASE: bool = true;
 
     fn settle(
         &self,
@@ -196,85 +172,6 @@ impl<N: Node> Checked for Nodes<N> {
         progress::recover(self.simulator(), &mut (cluster, apply)).err()?.limit(&self.setup)
     }
 
-    /// A search for a continuation takes thousands of steps, which is too slow for nodes in another process.
-    fn searches_continuations(&self) -> bool {
-        !self.setup.is_hosted
-    }
-
-    fn near(&self, start: usize, steps: &[Step], index: u64) -> Vec<Step> {
-        generate::near(self, (start, steps), index)
-    }
-
-    fn followed(&self, start: usize, steps: &[Step], index: u64) -> Option<(Vec<Step>, usize)> {
-        Some(follow::follow(self, (start, steps), index))
-    }
-
-    fn ignores_option(&self, parameter: &str) -> Option<&'static str> {
-        if parameter == STRESS {
-            return self.setup.stress.lacks_fault(&self.setup);
-        }
-        if parameter != "faults" {
-            return None;
-        }
-        let faults = self.setup.faults;
-        if faults.has(Fault::Controller) && self.setup.controller.is_none() {
-            return Some("the model has no controller; leave that fault out");
-        }
-        if faults.has(Fault::ClockReset) && self.simulator().drift().is_none() {
-            return Some("the model has no clocks; leave clock_reset out");
-        }
-        let mut refused = self.setup.declared.refused_faults.iter();
-        refused.find(|(name, _)| faults.has_named(name)).map(|&(_, why)| why)
-    }
-
-    fn explore_any_network(&self, task: &Task<'_>) -> Result<Ladder<Self>, String> {
-        crate::any_network::explore(self, task)
-    }
-
-    fn varied(&self, fixed: &Fixed) -> Vec<&'static str> {
-        self.varied_parameters(fixed)
-    }
-
-    fn has_nodes(&self) -> bool {
-        true
-    }
-
-    fn actor_states(&self, cluster: &Cluster<N>) -> Vec<String> {
-        cluster.world.hosts.iter().map(|host| host.fields()).collect()
-    }
-
-    fn with_wrong_clocks(&self, steps: &[Step]) -> Vec<Self> {
-        // Real code and programs get their time in other ways too.
-        let is_plain = !self.setup.is_hosted && !self.setup.replica.is_replayed;
-        let is_timed = steps.iter().any(|it| matches!(it, Step::Wait { .. } | Step::Drift { .. }));
-        if !is_plain || is_timed || self.simulator().drift().is_none() {
-            return Vec::new();
-        }
-        let with = |clock_factor| Self {
-            setup: Setup { clock_factor, ..self.setup.clone() },
-            ..self.clone()
-        };
-        vec![with(0), with(1000)]
-    }
-
-    fn is_proved_nightly(&self) -> bool {
-        self.setup.is_proved_nightly
-    }
-
-    fn switches_rules(&self) -> bool {
-        !self.setup.declared.keeps_rules
-    }
-
-    fn rescheduled(
-        &self,
-        start: usize,
-        steps: &[Step],
-        target: &Target,
-        proceed: &mut dyn FnMut() -> bool,
-    ) -> Option<Vec<Step>> {
-        reschedule::shorter(self, (start, steps), target, proceed)
-    }
-
     #[inline]
     fn abstract_state(&self, _cluster: &Cluster<N>, ghost: &Ghost<N>) -> Option<u64> {
         ghost.checks.situations().map(|it| it.state)
@@ -286,12 +183,11 @@ impl<N: Node> Checked for Nodes<N> {
         }
     }
 
-    fn counted() -> &'static [&'static str] {
-        &checks::SITUATIONS
-    }
-
     fn run_facts(&self) -> RunFacts {
-        let mut phases = Self::phases_in_words();
+        let mut phases = [
+            "all links heal, and all nodes come up",
+            "clients try a read and a write, until the cluster has recovered or time is up",
+        ];
         if self.setup.serves_without.among(self.setup.nodes) > 0 {
             phases[0] = "all links heal, and enough nodes come up to serve; the others follow once clients are served";
         }
@@ -303,14 +199,7 @@ impl<N: Node> Checked for Nodes<N> {
         }
         phases[1] = self.setup.stress.phase_in_words().unwrap_or(phases[1]);
         let counted = checks::situations(self.simulator());
-        RunFacts { has_second_phase: true, phases, counted }
-    }
-
-    fn phases_in_words() -> [&'static str; 2] {
-        [
-            "all links heal, and all nodes come up",
-            "clients try a read and a write, until the cluster has recovered or time is up",
-        ]
+        RunFacts { later_phases: Some(phases), counted }
     }
 
     fn explain(&self, evidence: &Evidence) -> String {
@@ -318,38 +207,7 @@ impl<N: Node> Checked for Nodes<N> {
         if evidence.kind() != checks::REPORTED {
             words = self.setup.translated(words);
         }
-        self.advice(evidence).map_or(words.clone(), |advice| format!("{words}.\n{advice}"))
-    }
-
-    fn advice(&self, evidence: &Evidence) -> Option<String> {
-        checks::hint(&self.setup, evidence).map(|it| self.setup.translated(it))
-    }
-
-    fn tell_stall(&self, cluster: &Cluster<N>, story: &mut Story) {
-        report::tell(self.simulator(), &cluster.world, story);
-    }
-
-    fn headings_at_defaults(&self) -> Vec<String> {
-        let usual = self.at_defaults();
-        let mut all = Self::parameters();
-        all.retain(|it| {
-            !["nodes", "min_insync"].contains(&it.name()) && it.get(self) == it.get(&usual)
-        });
-        all.iter().map(Parameter::heading).collect()
-    }
-
-    fn counts_from_zero(&self) -> bool {
-        self.setup.declared.counts_from_zero
-    }
-
-    fn absent_kinds(&self) -> Vec<&'static str> {
-        let is_absent = |&kind: &usize| {
-            if step::OPTIONAL.contains(&kind) {
-                return !self.simulator().declares(Kind(kind));
-            }
-            self.excludes(step::class_of(Kind(kind))).is_some()
-        };
-        (0..step::KINDS).filter(is_absent).map(|kind| Step::NAMES[kind]).collect()
+        advice(self, evidence).map_or(words.clone(), |advice| format!("{words}.\n{advice}"))
     }
 
     fn take_notice(&self, _cluster: &Cluster<N>, ghost: &Ghost<N>, notices: &mut Notices) {

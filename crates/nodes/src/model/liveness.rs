@@ -2,9 +2,10 @@
 
 use crate::{Node, Nodes, Step};
 use highwater_engine::live::{Fairness, Liveness, Promise, weakly};
+use highwater_engine::model::Model;
 
 /// Timeouts have no budget, or every protocol that needs them would seem stuck.
-pub(crate) const BOUNDS: &str = "deliver,timeout,restart,write=1,read=1,drop+crash=1";
+const BOUNDS: &str = "deliver,timeout,restart,write=1,read=1,drop+crash=1";
 
 impl<N: Node> Liveness for Nodes<N> {
     const PROMISES: &'static [Promise<Self>] = N::PROMISES;
@@ -25,5 +26,12 @@ impl<N: Node> Liveness for Nodes<N> {
             }));
         }
         all
+    }
+
+    fn for_liveness(&self) -> Option<(Self, &'static str)> {
+        let mut model = self.for_exploration();
+        // Timers fire without a budget, so each further copy of a retransmitted message multiplies the states.
+        model.setup.copies = 1;
+        Some((model, BOUNDS))
     }
 }

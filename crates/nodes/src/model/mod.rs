@@ -1,32 +1,52 @@
 //! [`Nodes`] as a model: its steps, parameters and pictures.
 
+mod annotations;
 mod checked;
 mod liveness;
+mod options;
 mod picture;
 mod recovery;
 mod scope;
+mod shrinking;
 
-use crate::api::faults;
+use crate::generate::fuzz::StepBytes;
 use crate::progress::plan::{Revision, STRESS, Stress};
-use crate::shrink::simplify;
+use crate::shrink::follow::follow;
 use crate::step::{self, KINDS};
 use crate::world::Effects;
 use crate::world::epochs::EpochAccess;
-use crate::{Cluster, Fault, MessageName, Node, Nodes, Step, generate};
+use crate::{Cluster, Fault, MessageName, Node, Nodes, Step, any_network, generate};
 use highwater_base::text::expected;
+use highwater_engine::bytes::Codec;
 use highwater_engine::collections::Set;
 use highwater_engine::machine::Declared;
 use highwater_engine::model::{
-    BadOperation, BadParameter, Class, Facts, Fixed, Kind, Model, Operation, Outcome, Parameter,
-    Rule, Scope, Words, check_parameters,
+    BadOperation, BadParameter, Capabilities, Class, Facts, Fixed, Kind, Model, Operation, Outcome,
+    Parameter, Rule, Scope, Words, check_parameters,
 };
-use highwater_engine::panel::{Legend, Panel, Story};
+use highwater_engine::panel::{Panel, Story};
+use highwater_engine::run::ExactNames;
+use highwater_engine::search::Sequences;
 use highwater_engine::symmetry::{self, Symmetry};
-use highwater_engine::system::seed_parameter;
-use highwater_invariants::{MAX_NODES, PropertyId, Renaming};
+use highwater_invariants::Renaming;
+use highwater_registry::proof::Prover;
+use highwater_registry::similar::SimilarRuns;
 use serde_json::Value;
-use std::ops::RangeInclusive;
 use std::sync::Arc;
+
+impl<N: Node> Nodes<N> {
+    /// The runs of a search.
+    #[doc(hidden)]
+    pub fn usual_sequences() -> Sequences<Self> {
+        generate::sequences()
+    }
+
+    /// The encoding of fuzz inputs.
+    #[doc(hidden)]
+    pub fn usual_codec() -> Box<dyn Codec<Self>> {
+        Box::new(StepBytes)
+    }
+}
 
 impl<N: Node> Model for Nodes<N> {
     type State = Cluster<N>;
@@ -60,44 +80,48 @@ impl<N: Node> Model for Nodes<N> {
         self.setup.name
     }
 
-    fn weight(kind: Kind) -> u32 {
-        step::weight(kind)
-    }
-
-    fn usual_length(&self) -> Option<RangeInclusive<u32>> {
-        Some(generate::lengths(&self.setup))
-    }
-
-    fn parameters() -> Vec<Parameter<Self>> {
-        let faults = Parameter::new(
-            "faults",
-            faults::HELP,
-            |it: &Self| it.setup.faults.to_string().into(),
-            |model, value| {
-                let list = value.as_str().ok_or("give a list, as in drop,crash=1")?;
-                model.setup.faults = model.setup.faults.changed_by(list)?;
-                model.check_faults()
+    fn facts(&self) -> Facts {
+        let setup = &self.setup;
+        Facts {
+            weight: step::weight,
+            usual_length: Some(generate::lengths(setup)),
+            classes: &step::CLASSES,
+            usual_bounds: N::BOUNDS,
+            legend: if setup.declared.counts_from_zero {
+                picture::LEGEND_FROM_ZERO
+            } else {
+                picture::LEGEND
             },
-        );
-        let copies =
-            "Most equal messages in flight on a link; more are lost, if drop is among the faults";
-        let mut all = vec![
-            Parameter::number("nodes", "Number of nodes", 1..=MAX_NODES, |it: &mut Self| {
-                &mut it.setup.nodes
-            }),
-            faults,
-            Parameter::number("copies", copies, 1..=u8::MAX, |it: &mut Self| &mut it.setup.copies),
-            seed_parameter(|it: &mut Self| &mut it.setup.seed),
-        ];
-        let own = N::Config::declared_parameters().into_iter();
-        all.extend(
-            own.map(|one| one.seen_through(Self::config, |it| Arc::make_mut(&mut it.config))),
-        );
-        all
+            identity_is_complete: !setup.replica.is_replayed && self.simulator().drift().is_none(),
+            has_nodes: true,
+            switches_rules: !setup.declared.keeps_rules,
+            has_slow_steps: setup.is_hosted,
+            ..Facts::of::<Self>()
+        }
+    }
+
+    fn capabilities(&self) -> Capabilities<Self> {
+        Capabilities::new()
+            .with(Self::usual_sequences())
+            .with(Self::usual_codec())
+            .with(shrinking::shrinking())
+            .with(annotations::annotations(self))
+            .with(options::effects())
+            .with(ExactNames::<Self>(|model, cluster, step| {
+                cluster.with_network().resolved(&model.setup, step)
+            }))
+            .with(SimilarRuns {
+                near: generate::near,
+                followed: |model, given, index| Some(follow(model, given, index)),
+            })
+            .with(Prover {
+                explore: any_network::explore,
+                is_nightly: self.setup.is_proved_nightly,
+            })
     }
 
     /// Only real code has a seed that a search draws, and only a model with such a claim has a stress.
-    fn own_parameters(&self) -> Vec<Parameter<Self>> {
+    fn parameters(&self) -> Vec<Parameter<Self>> {
         let is_real = self.setup.seeds > 0;
         let scoped = |one: Parameter<Self>| {
             if is_real && one.name() == "system_seed" { one.of(Scope::Drawn) } else { one }
@@ -106,7 +130,7 @@ impl<N: Node> Model for Nodes<N> {
         let revision = self.setup.has_writes.then(Revision::parameter);
         let fencing = self.setup.declares_fencing.map(|_| EpochAccess::parameter());
         let restarts = N::counts_restarts().then(crate::Hosted::restarts_parameter);
-        let usual = Self::parameters().into_iter().map(scoped);
+        let usual = Self::common_parameters().into_iter().map(scoped);
         usual.chain(stress).chain(revision).chain(fencing).chain(restarts).collect()
     }
 
@@ -125,9 +149,9 @@ impl<N: Node> Model for Nodes<N> {
                 "losses_in_turn needs the logs, which show a repair; check the invariants of a log";
             return Err(BadParameter::new("faults", why));
         }
-        let is_rule = |name: &str| Self::rules().iter().any(|rule| rule.name() == name);
+        let is_rule = |name: &str| self.rules().iter().any(|rule| rule.name() == name);
         if let Some(&name) = N::WORKAROUNDS.iter().find(|name| !is_rule(name)) {
-            let expected = expected(name, Self::rules().iter().map(Rule::name));
+            let expected = expected(name, self.rules().iter().map(Rule::name));
             return Err(BadParameter::new(
                 name,
                 format!("`WORKAROUNDS` has the unknown rule {name:?}; {expected}"),
@@ -136,15 +160,11 @@ impl<N: Node> Model for Nodes<N> {
         N::check_config(&self.config, self.setup.nodes)
     }
 
-    fn rules() -> Vec<Rule<Self>> {
+    fn rules(&self) -> Vec<Rule<Self>> {
         let own = N::Config::declared_rules().into_iter();
         let own = own
             .map(|it| if N::WORKAROUNDS.contains(&it.name()) { it.workaround(true) } else { it });
         own.map(|one| one.seen_through(Self::config, |it| Arc::make_mut(&mut it.config))).collect()
-    }
-
-    fn classes() -> &'static [&'static str] {
-        &step::CLASSES
     }
 
     #[inline]
@@ -161,33 +181,6 @@ impl<N: Node> Model for Nodes<N> {
 
     fn offering_like(&self, steps: &[Step]) -> Self {
         self.offering_classes(&|class| steps.iter().any(|step| Self::class(step) == class))
-    }
-
-    fn usual_bounds() -> &'static str {
-        N::BOUNDS
-    }
-
-    fn excludes(&self, class: Class) -> Option<String> {
-        let setup = &self.setup;
-        let kind = step::kind_of(class);
-        let name = step::CLASSES[class.0];
-        if kind == step::WRITE && !setup.has_writes || kind == step::READ && !setup.has_reads {
-            return Some(format!("the clients of {} make no {name}", self.name()));
-        }
-        if kind == step::TICK && self.factories.simulation.is_none()
-            || [step::WAIT, step::DRIFT].contains(&kind) && !self.simulator().declares(kind)
-            || kind == step::ACT
-                && setup.ids().all(|id| self.simulator().actions(id).next().is_none())
-        {
-            return Some(format!("{} has no such steps as {name}", self.name()));
-        }
-        let missing =
-            step::fault_of(kind).filter(|&fault| setup.faults.most(fault, setup.nodes) == 0)?;
-        Some(format!(
-            "{name} is not among the faults ({}); add {} to --faults",
-            setup.faults,
-            missing.name()
-        ))
     }
 
     fn read_operation(&mut self, json: &Value) -> Result<Step, BadOperation> {
@@ -212,13 +205,6 @@ impl<N: Node> Model for Nodes<N> {
         let mut model = self.clone();
         N::for_exploration(Arc::make_mut(&mut model.config));
         model
-    }
-
-    fn for_liveness(&self) -> Option<(Self, &'static str)> {
-        let mut model = self.for_exploration();
-        // Timers fire without a budget, so each further copy of a retransmitted message multiplies the states.
-        model.setup.copies = 1;
-        Some((model, liveness::BOUNDS))
     }
 
     fn identify(&self, cluster: &Cluster<N>, words: &mut Words) {
@@ -247,60 +233,6 @@ impl<N: Node> Model for Nodes<N> {
         symmetry::renamed(renaming, || cluster.with_network().identify_renamed(&self.setup, words));
     }
 
-    fn complexity(&self, steps: &[Step]) -> u64 {
-        self.setup.nodes as u64
-            + self.changed_options().len() as u64
-            + self.setup.stress.complexity()
-            + steps.iter().map(simplify::complexity).sum::<u64>()
-    }
-
-    fn simpler_operations(step: &Step, simpler: &mut Vec<Step>) {
-        simplify::simpler(step, simpler);
-    }
-
-    fn merged(first: &Step, second: &Step) -> Option<Step> {
-        let (Step::Wait { ticks }, Step::Wait { ticks: more }) = (first, second) else {
-            return None;
-        };
-        Some(Step::Wait { ticks: ticks.checked_add(*more)? })
-    }
-
-    /// Never goes below the smallest size that the user allows: with fewer nodes, most protocols fail trivially.
-    fn simpler(&self, simpler: &mut Vec<Self>) {
-        for stress in self.setup.stress.simpler(&self.setup) {
-            let mut model = self.clone();
-            model.setup.stress = stress;
-            simpler.push(model);
-        }
-        let is_valid = |it: &Self| N::check_config(&it.config, it.setup.nodes).is_ok();
-        simpler.extend(self.nearer_to_defaults().into_iter().filter(is_valid));
-        for nodes in self.fewest_nodes().unwrap_or(usize::MAX)..self.setup.nodes {
-            let mut model = self.clone();
-            model.setup.nodes = nodes;
-            simpler.push(model);
-        }
-    }
-
-    fn parts(&self) -> usize {
-        simplify::READS_MAX + self.setup.fewest.map_or(0, |_| self.setup.nodes.pow(2))
-    }
-
-    /// Shrinking removes a read, or two nodes at once, because removing one may leave the majority as it is.
-    fn without_part(&self, steps: &[Step], part: usize) -> Option<(Self, Vec<Step>)> {
-        let Some(pair) = part.checked_sub(simplify::READS_MAX) else {
-            return Some((self.clone(), simplify::without_read(steps, part)?));
-        };
-        let mut model = self.clone();
-        let pair = [pair / self.setup.nodes, pair % self.setup.nodes];
-        let steps = simplify::without_nodes(&mut model.setup, steps, pair)?;
-        N::check_config(&self.config, model.setup.nodes).ok()?;
-        Some((model, steps))
-    }
-
-    fn resolved(&self, cluster: &Cluster<N>, step: &Step) -> Option<Step> {
-        cluster.with_network().resolved(&self.setup, step)
-    }
-
     fn operation_in_words(&self, step: &Step) -> String {
         let mut step = step.clone();
         if let Some((_, _, message)) = step.message_mut() {
@@ -312,35 +244,6 @@ impl<N: Node> Model for Nodes<N> {
             }
             _ => step.in_words(),
         }
-    }
-
-    fn facts(&self) -> Facts {
-        let identity_is_complete =
-            !self.setup.replica.is_replayed && self.simulator().drift().is_none();
-        let legend = if self.setup.declared.counts_from_zero {
-            picture::LEGEND_FROM_ZERO
-        } else {
-            picture::LEGEND
-        };
-        Facts { legend, identity_is_complete, ..Facts::of::<Self>() }
-    }
-
-    fn renamed(&self, steps: &[Step]) -> (Self, Vec<Step>) {
-        let renumbered = simplify::renumbered(self.simulator(), steps);
-        (self.clone(), renumbered.unwrap_or_else(|| steps.to_vec()))
-    }
-
-    fn written_out_recovery_after(
-        &self,
-        start: usize,
-        steps: &[Step],
-        awaited: Option<PropertyId>,
-    ) -> Vec<Step> {
-        self.steps_of_recovery(start, steps, awaited)
-    }
-
-    fn legend() -> Legend {
-        picture::LEGEND
     }
 
     fn draw(&self, cluster: &Cluster<N>, panel: &mut Panel) {

@@ -6,7 +6,7 @@ use crate::process::declarations::{Draw, Hosted};
 use crate::world::World;
 use crate::world::setup::Role;
 use crate::{Fault, Io, Node, Nodes};
-use highwater_engine::model::{Model, Parameter, Scope};
+use highwater_engine::model::{Parameter, Scope};
 use highwater_invariants::PropertyId;
 
 impl Hosted {
@@ -34,7 +34,7 @@ impl Hosted {
     /// The entry names no parameter, or a value that its parameter cannot have.
     pub fn drawn<N: Node>(model: &Nodes<N>, draw: &Draw) -> Result<Nodes<N>, String> {
         let mut model = model.clone();
-        let parameters = Nodes::parameters();
+        let parameters = Nodes::common_parameters();
         for (name, value) in draw {
             let parameter = parameters.iter().find(|it| it.name() == name);
             let parameter = parameter.ok_or_else(|| format!("there is no parameter {name:?}"))?;

@@ -4,9 +4,8 @@
 //! this is a local search. It changes the run at random, and goes on with any result that fails alike and, once its
 //! needless steps are gone, is no longer.
 
-use crate::step;
 use crate::world::{Simulator, World};
-use crate::{Id, Node, Nodes, Step};
+use crate::{Id, Node, Nodes, Step, step};
 use highwater_base::dice::Dice;
 use highwater_base::panics::caught;
 use highwater_engine::run::{Phase, Run};
@@ -22,7 +21,7 @@ const LONG: usize = 40;
 /// Draws the next step of a run.
 type Next<'n> = &'n mut dyn FnMut(&World) -> Option<Step>;
 
-/// See [`Checked::rescheduled`](highwater_engine::model::Checked::rescheduled).
+/// See [`Shrinking::rescheduled`](highwater_engine::search::shrink::Shrinking::rescheduled).
 pub(crate) fn shorter<N: Node>(
     model: &Nodes<N>,
     (start, steps): (usize, &[Step]),

@@ -1,13 +1,10 @@
 //! [`Checked`] for [`AnyModel`].
 
 use crate::any::AnyModel;
-use crate::any::values::{AnyAnswer, AnyGhost, AnyOperation, AnyState, answered, typed, untyped};
-use highwater_engine::any_network::{Ladder, Task};
-use highwater_engine::explore::{Expand, Exploration};
-use highwater_engine::model::{Checked, Fixed, LaterPhase, Outcome, Places, RunFacts, Words};
+use crate::any::values::{AnyAnswer, AnyGhost, AnyOperation, AnyState, answered};
+use highwater_engine::model::{Checked, LaterPhase, Outcome, Places, RunFacts, Words};
 use highwater_engine::panel::{Notices, Story};
-use highwater_engine::search::shrink::{Case, Target};
-use highwater_engine::test_scope::{Method, Remarks, TestScope};
+use highwater_engine::test_scope::{Method, TestScope};
 use highwater_types::{Evidence, Findings, PropertyId, Renaming, Selection};
 
 use crate::any::forward::forward;
@@ -16,8 +13,30 @@ forward! {
     impl Checked for AnyModel {
         type Ghost = AnyGhost;
 
-        fn expander<'e>(&'e self, exploration: &'e Exploration<'e, Self>) -> Box<dyn Expand + 'e> {
-            self.0.expander(exploration)
+        // These three only save time in hot loops, which have the concrete type.
+        fn apply_offered(
+            &self,
+            _before: Option<&AnyState>,
+            state: &mut AnyState,
+            operation: &AnyOperation,
+            ghost: &mut AnyGhost,
+            findings: &mut Findings,
+        ) -> Outcome<AnyAnswer> {
+            self.0.apply_watched(state, operation, ghost, findings)
+        }
+
+        fn check_applied(
+            &self,
+            _states: (Option<&AnyState>, &AnyState),
+            _applied: (&AnyOperation, &Outcome<AnyAnswer>),
+            _ghost: &mut AnyGhost,
+            _findings: &mut Findings,
+        ) {
+            unreachable!("`CHECKS_AFTERWARDS` is `None`")
+        }
+
+        fn forgets(_ghost: &AnyGhost) -> bool {
+            false
         }
     }
 
@@ -36,10 +55,6 @@ forward! {
 
         fn test_scope(&self, method: Method) -> TestScope {
             Checked::test_scope(self, method)
-        }
-
-        fn remarks(&self, ghost: &AnyGhost) -> Remarks {
-            Checked::remarks(self, ghost.of::<M>())
         }
 
         fn must_be_seen(&self) -> Selection {
@@ -114,95 +129,12 @@ forward! {
             Checked::asymmetry(self, selection, renaming)
         }
 
-        fn can_violate(
-            &self,
-            state: &AnyState,
-            ghost: &AnyGhost,
-            property: Option<PropertyId>,
-        ) -> bool {
-            Checked::can_violate(self, state.of::<M>(), ghost.of::<M>(), property)
-        }
-
-        fn near(&self, start: usize, operations: &[AnyOperation], index: u64) -> Vec<AnyOperation> {
-            untyped::<M>(Checked::near(self, start, &typed::<M>(operations), index))
-        }
-
-        fn followed(&self, start: usize, operations: &[AnyOperation], index: u64) -> Option<(Vec<AnyOperation>, usize)> {
-            Checked::followed(self, start, &typed::<M>(operations), index).map(|(all, missed)| (untyped::<M>(all), missed))
-        }
-
-        fn explore_any_network(&self, task: &Task<'_>) -> Result<Ladder<AnyModel>, String> {
-            let (own, mut any) = (Checked::explore_any_network(self, task)?, Ladder::default());
-            (any.rungs, any.terms, any.left_out) = (own.rungs, own.terms, own.left_out);
-            (any.situations, any.only_assertions) = (own.situations, own.only_assertions);
-            any.counterexample = own.counterexample.map(|Case { scenario, failure }| {
-                let mut scenario = AnyModel::scenario(scenario);
-                scenario.model.1 = task.fixed.clone();
-                Case { scenario, failure }
-            });
-            Ok(any)
-        }
-
-        fn varied(&self, fixed: &Fixed) -> Vec<&'static str> {
-            Checked::varied(self, fixed)
-        }
-
-        fn has_nodes(&self) -> bool {
-            Checked::has_nodes(self)
-        }
-
-        fn actor_states(&self, state: &AnyState) -> Vec<String> {
-            Checked::actor_states(self, state.of::<M>())
-        }
-
-        fn tell_stall(&self, state: &AnyState, story: &mut Story) {
-            Checked::tell_stall(self, state.of::<M>(), story);
-        }
-
-        fn advice(&self, evidence: &Evidence) -> Option<String> {
-            Checked::advice(self, evidence)
-        }
-
-        fn headings_at_defaults(&self) -> Vec<String> {
-            Checked::headings_at_defaults(self)
-        }
-
-        fn counts_from_zero(&self) -> bool {
-            Checked::counts_from_zero(self)
-        }
-
-        fn absent_kinds(&self) -> Vec<&'static str> {
-            Checked::absent_kinds(self)
-        }
-
-        fn with_wrong_clocks(&self, operations: &[AnyOperation]) -> Vec<AnyModel> {
-            Checked::with_wrong_clocks(self, &typed::<M>(operations)).into_iter().map(AnyModel::new).collect()
-        }
-
-        fn is_proved_nightly(&self) -> bool {
-            Checked::is_proved_nightly(self)
-        }
-
-        fn switches_rules(&self) -> bool {
-            Checked::switches_rules(self)
-        }
-
-        fn ignores_option(&self, parameter: &str) -> Option<&'static str> {
-            Checked::ignores_option(self, parameter)
-        }
-
-        fn rescheduled(
-            &self,
-            start: usize,
-            operations: &[AnyOperation],
-            target: &Target,
-            proceed: &mut dyn FnMut() -> bool,
-        ) -> Option<Vec<AnyOperation>> {
-            Checked::rescheduled(self, start, &typed::<M>(operations), target, proceed).map(untyped::<M>)
-        }
-
         fn count(&self, state: &AnyState, ghost: &AnyGhost, counts: &mut [u64]) {
             Checked::count(self, state.of::<M>(), ghost.of::<M>(), counts);
+        }
+
+        fn abstract_state(&self, state: &AnyState, ghost: &AnyGhost) -> Option<u64> {
+            Checked::abstract_state(self, state.of::<M>(), ghost.of::<M>())
         }
 
         fn run_facts(&self) -> RunFacts {

@@ -11,6 +11,7 @@ macro_rules! forward {
         }
     ) => {
         $(#[$about])*
+        #[deny(clippy::missing_trait_methods, reason = "a default would ignore the model")]
         impl $trait for AnyModel {
             $($item)*
             $(fn $name(&self $(, $argument: $type)*) $(-> $result)? {

@@ -3,6 +3,7 @@
 //! The hot loops keep the concrete type: an expander explores some hundred states in one call, and a source runs a
 //! batch of sequences. All other calls are dispatched at run time.
 
+mod capabilities;
 mod checked;
 mod codec;
 mod forward;

@@ -1,15 +1,14 @@
 //! [`Model`] for [`AnyModel`].
 
-use crate::any::AnyModel;
 use crate::any::values::{AnyAnswer, AnyOperation, AnyState, answered, typed, untyped};
+use crate::any::{AnyModel, capabilities};
 use highwater_engine::model::{
-    BadOperation, BadParameter, Checked, Class, Facts, Fixed, Footprint, Model, Outcome, Parameter,
-    Rule, Words,
+    BadOperation, BadParameter, Capabilities, Checked, Class, Facts, Fixed, Footprint, Model,
+    Outcome, Parameter, Rule, Words,
 };
 use highwater_engine::panel::{Panel, Story};
-use highwater_types::{PropertyId, Renaming};
+use highwater_types::Renaming;
 use serde_json::Value;
-use std::ops::RangeInclusive;
 
 use crate::any::forward::forward;
 
@@ -43,31 +42,6 @@ forward! {
             state.reached()
         }
 
-        fn simpler_operations(operation: &AnyOperation, simpler: &mut Vec<AnyOperation>) {
-            simpler.extend(operation.simpler());
-        }
-
-        fn merged(first: &AnyOperation, second: &AnyOperation) -> Option<AnyOperation> {
-            first.merged(second)
-        }
-
-        fn simpler(&self, simpler: &mut Vec<Self>) {
-            simpler.extend(self.0.simpler().into_iter().filter_map(|it| self.keeping_fixed(it)));
-        }
-
-        fn without_part(&self, operations: &[AnyOperation], part: usize) -> Option<(Self, Vec<AnyOperation>)> {
-            let (model, left) = self.0.without_part(operations, part)?;
-            Some((self.keeping_fixed(model)?, left))
-        }
-
-        fn renamed(&self, operations: &[AnyOperation]) -> (Self, Vec<AnyOperation>) {
-            let (model, renamed) = self.0.renamed(operations);
-            match self.keeping_fixed(model) {
-                Some(model) => (model, renamed),
-                None => (self.clone(), operations.to_vec()),
-            }
-        }
-
         fn read_operation(&mut self, json: &Value) -> Result<AnyOperation, BadOperation> {
             self.object().read_operation(json)
         }
@@ -76,11 +50,11 @@ forward! {
             answer.in_short()
         }
 
-        fn own_parameters(&self) -> Vec<Parameter<Self>> {
+        fn parameters(&self) -> Vec<Parameter<Self>> {
             self.0.parameters()
         }
 
-        fn own_rules(&self) -> Vec<Rule<Self>> {
+        fn rules(&self) -> Vec<Rule<Self>> {
             self.0.rules()
         }
 
@@ -145,18 +119,6 @@ forward! {
             Model::is_within_bounds(self, state.of::<M>())
         }
 
-        fn usual_length(&self) -> Option<RangeInclusive<u32>> {
-            Model::usual_length(self)
-        }
-
-        fn checks_overflow(&self) -> bool {
-            Model::checks_overflow(self)
-        }
-
-        fn overlooks(&self) -> Option<&'static str> {
-            Model::overlooks(self)
-        }
-
         fn identify(&self, state: &AnyState, words: &mut Words) {
             Model::identify(self, state.of::<M>(), words);
         }
@@ -181,37 +143,8 @@ forward! {
             Model::footprint(self, state.of::<M>(), operation.of::<M>())
         }
 
-        fn complexity(&self, operations: &[AnyOperation]) -> u64 {
-            Model::complexity(self, &typed::<M>(operations))
-        }
-
-        fn excludes(&self, class: Class) -> Option<String> {
-            Model::excludes(self, class)
-        }
-
-        fn for_liveness(&self) -> Option<(AnyModel, &'static str)> {
-            Model::for_liveness(self).map(|(model, bounds)| (AnyModel::new(model), bounds))
-        }
-
-        fn parts(&self) -> usize {
-            Model::parts(self)
-        }
-
-        fn written_out_recovery(&self) -> Vec<AnyOperation> {
-            untyped::<M>(Model::written_out_recovery(self))
-        }
-
-        fn written_out_recovery_after(&self, start: usize, operations: &[AnyOperation], awaited: Option<PropertyId>) -> Vec<AnyOperation> {
-            untyped::<M>(Model::written_out_recovery_after(self, start, &typed::<M>(operations), awaited))
-        }
-
         fn write_operation(&self, operation: &AnyOperation) -> Value {
             Model::write_operation(self, operation.of::<M>())
-        }
-
-        fn resolved(&self, state: &AnyState, operation: &AnyOperation) -> Option<AnyOperation> {
-            let resolved = Model::resolved(self, state.of::<M>(), operation.of::<M>())?;
-            untyped::<M>(vec![resolved]).pop()
         }
 
         fn operation_in_words(&self, operation: &AnyOperation) -> String {
@@ -241,6 +174,14 @@ forward! {
             story: &mut Story,
         ) -> Outcome<AnyAnswer> {
             answered::<M>(Model::tell(self, state.of_mut::<M>(), operation.of::<M>(), story))
+        }
+
+        fn refuses_at_once(&self, state: &AnyState, operation: &AnyOperation) -> bool {
+            Model::refuses_at_once(self, state.of::<M>(), operation.of::<M>())
+        }
+
+        fn capabilities(&self) -> Capabilities<AnyModel> {
+            capabilities::erased(Model::capabilities(self))
         }
 
         fn facts(&self) -> Facts {

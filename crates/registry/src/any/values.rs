@@ -116,8 +116,6 @@ trait OperationObject: Any + Send + Sync {
     fn class(&self) -> Class;
     fn to_json(&self) -> Value;
     fn in_words(&self) -> String;
-    fn simpler(&self) -> Vec<AnyOperation>;
-    fn merged(&self, second: &dyn OperationObject) -> Option<AnyOperation>;
 }
 
 struct OperationOf<M: Model>(M::Operation);
@@ -150,16 +148,6 @@ impl<M: Model> OperationObject for OperationOf<M> {
     fn in_words(&self) -> String {
         self.0.in_words()
     }
-
-    fn simpler(&self) -> Vec<AnyOperation> {
-        let mut simpler = Vec::new();
-        M::simpler_operations(&self.0, &mut simpler);
-        untyped::<M>(simpler)
-    }
-
-    fn merged(&self, second: &dyn OperationObject) -> Option<AnyOperation> {
-        M::merged(&self.0, &downcast::<Self>(second).0).map(AnyOperation::new::<M>)
-    }
 }
 
 impl AnyOperation {
@@ -173,14 +161,6 @@ impl AnyOperation {
 
     pub(super) fn class(&self) -> Class {
         self.0.class()
-    }
-
-    pub(super) fn simpler(&self) -> Vec<Self> {
-        self.0.simpler()
-    }
-
-    pub(super) fn merged(&self, second: &Self) -> Option<Self> {
-        self.0.merged(&*second.0)
     }
 }
 

@@ -2,7 +2,7 @@
 
 use crate::family::protocol::Variant;
 use crate::family::running::Running;
-use highwater_engine::model::{Identity, Model, Outcome, Words};
+use highwater_engine::model::{Facts, Identity, Model, Outcome, Words};
 use highwater_engine::panel::{Legend, LogEntry, Look, Looks, Panel, Story};
 use highwater_engine::property::{Properties, Property};
 use highwater_engine::run::Scenario;
@@ -83,8 +83,11 @@ impl Model for GoldenModel {
         answer_in_words(answer)
     }
 
-    fn legend() -> Legend {
-        Legend { group: "ISR", committed: "HW", marks: &[] }
+    fn facts(&self) -> Facts {
+        Facts {
+            legend: Legend { group: "ISR", committed: "HW", marks: &[] },
+            ..Facts::of::<Self>()
+        }
     }
 
     fn draw(&self, state: &RunState, panel: &mut Panel) {

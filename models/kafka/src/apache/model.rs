@@ -5,10 +5,12 @@ use crate::apache::partition::{Partition, Record};
 use crate::apache::settings::{Acks, REPLICAS_MAX, Replicas, Settings, Version};
 use crate::apache::step::Step;
 use highwater_engine::model::{
-    BadOperation, BadParameter, Kind, Model, Operation, Outcome, Parameter, check_parameters,
+    BadOperation, BadParameter, Capabilities, Facts, Model, Operation, Outcome, Parameter,
+    check_parameters,
 };
-use highwater_engine::panel::{Legend, Panel, Story};
+use highwater_engine::panel::{Panel, Story};
 use highwater_engine::property::{Properties, Property, always};
+use highwater_engine::search::shrink::Shrinking;
 use highwater_registry::Registration;
 use serde_json::Value;
 use std::collections::BTreeSet;
@@ -111,11 +113,17 @@ impl Model for Kafka {
         Outcome::Applied(())
     }
 
-    fn weight(kind: Kind) -> u32 {
-        Step::ROWS[kind.0]
+    fn facts(&self) -> Facts {
+        Facts { weight: |kind| Step::ROWS[kind.0], legend: panel::LEGEND, ..Facts::of::<Self>() }
     }
 
-    fn parameters() -> Vec<Parameter<Self>> {
+    fn capabilities(&self) -> Capabilities<Self> {
+        // The settings are the user's cluster, so shrinking keeps them.
+        Capabilities::new()
+            .with(Shrinking { simpler_models: |_| Vec::new(), ..Shrinking::default() })
+    }
+
+    fn parameters(&self) -> Vec<Parameter<Self>> {
         parameters()
     }
 
@@ -134,9 +142,6 @@ impl Model for Kafka {
         Ok(())
     }
 
-    /// The settings are the user's cluster, so shrinking keeps them.
-    fn simpler(&self, _: &mut Vec<Self>) {}
-
     fn read_operation(&mut self, json: &Value) -> Result<Step, BadOperation> {
         let step = Step::from_json(json)?;
         match step.broker().filter(|&id| self.position(id).is_none()) {
@@ -151,10 +156,6 @@ impl Model for Kafka {
 
     fn in_rust(&self) -> String {
         "highwater::kafka::Kafka::default()".into()
-    }
-
-    fn legend() -> Legend {
-        panel::LEGEND
     }
 
     fn draw(&self, state: &State, panel: &mut Panel) {

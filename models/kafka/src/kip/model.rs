@@ -6,15 +6,16 @@ use crate::kip::state::{KipSettings, KipState};
 use crate::kip::step::Step;
 use crate::kip::{checks, panel, parameters, simplify};
 use highwater_engine::model::{
-    BadOperation, Checked, Identity, Model, Operation, Outcome, Parameter, Rule, Words,
+    BadOperation, Capabilities, Checked, Facts, Identity, Model, Operation, Outcome, Parameter,
+    Rule, Words,
 };
-use highwater_engine::panel::{Legend, Panel, Story};
+use highwater_engine::panel::{Panel, Story};
+use highwater_engine::search::shrink::Shrinking;
 use highwater_invariants::{
     Canonical, Checker, Evidence, Findings, INVARIANTS, InvariantId, PropertyId, Renaming,
     SPECIFIED, Selection,
 };
 use serde_json::Value;
-use std::ops::RangeInclusive;
 
 /// The models `kip:truncate-to-hw` to `kip:320`; the settings select one.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -87,12 +88,29 @@ impl Model for KipModel {
         Outcome::Applied(())
     }
 
-    fn parameters() -> Vec<Parameter<Self>> {
+    fn parameters(&self) -> Vec<Parameter<Self>> {
         parameters::parameters()
     }
 
-    fn usual_length(&self) -> Option<RangeInclusive<u32>> {
-        Some(5..=40)
+    fn facts(&self) -> Facts {
+        Facts { usual_length: Some(5..=40), legend: panel::LEGEND, ..Facts::of::<Self>() }
+    }
+
+    fn capabilities(&self) -> Capabilities<Self> {
+        Capabilities::new().with(Shrinking::<Self> {
+            complexity: |model, steps| simplify::complexity(&model.settings, steps),
+            simpler_operations: |_, step, simpler| simplify::steps(*step, simpler),
+            simpler_models: |model| {
+                simplify::settings(&model.settings).map(|settings| Self { settings }).collect()
+            },
+            parts: |model| model.settings.replicas,
+            without_part: |model, steps, replica| {
+                let (settings, steps) = simplify::without_replica(&model.settings, steps, replica)?;
+                Some((Self { settings }, steps))
+            },
+            renamed: |model, steps| (*model, simplify::renamed(steps)),
+            ..Shrinking::default()
+        })
     }
 
     /// This and all later specifications, with all their rules.
@@ -107,7 +125,7 @@ impl Model for KipModel {
         state.settings = self.settings;
     }
 
-    fn rules() -> Vec<Rule<Self>> {
+    fn rules(&self) -> Vec<Rule<Self>> {
         parameters::rules()
     }
 
@@ -117,31 +135,6 @@ impl Model for KipModel {
 
     fn identify_renamed(&self, state: &KipState, renaming: &Renaming, words: &mut Words) {
         state.encode_renamed(renaming, words);
-    }
-
-    fn complexity(&self, steps: &[Step]) -> u64 {
-        simplify::complexity(&self.settings, steps)
-    }
-
-    fn simpler_operations(step: &Step, simpler: &mut Vec<Step>) {
-        simplify::steps(*step, simpler);
-    }
-
-    fn simpler(&self, simpler: &mut Vec<Self>) {
-        simpler.extend(simplify::settings(&self.settings).map(|settings| Self { settings }));
-    }
-
-    fn parts(&self) -> usize {
-        self.settings.replicas
-    }
-
-    fn without_part(&self, steps: &[Step], replica: usize) -> Option<(Self, Vec<Step>)> {
-        let (settings, steps) = simplify::without_replica(&self.settings, steps, replica)?;
-        Some((Self { settings }, steps))
-    }
-
-    fn renamed(&self, steps: &[Step]) -> (Self, Vec<Step>) {
-        (*self, simplify::renamed(steps))
     }
 
     /// Accepts only existing replicas.
@@ -171,10 +164,6 @@ impl Model for KipModel {
             "highwater::kip::KipModel::of(highwater::kip::Preset::{:?})",
             self.settings.rules.preset
         )
-    }
-
-    fn legend() -> Legend {
-        panel::LEGEND
     }
 
     fn draw(&self, state: &KipState, panel: &mut Panel) {
@@ -234,6 +223,7 @@ impl Checked for KipModel {
     #[inline]
     fn apply_offered(
         &self,
+        _before: Option<&KipState>,
         state: &mut KipState,
         step: &Step,
         checker: &mut Checker,

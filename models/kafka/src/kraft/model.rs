@@ -6,11 +6,11 @@ use crate::kraft::state::KraftState;
 use crate::kraft::step::Step;
 use crate::kraft::{panel, parameters, simplify, story};
 use highwater_engine::model::{
-    BadOperation, BadParameter, Kind, Model, Operation, Outcome, Parameter, Rule,
+    BadOperation, BadParameter, Capabilities, Facts, Model, Operation, Outcome, Parameter, Rule,
 };
-use highwater_engine::panel::{Legend, Panel, Story};
+use highwater_engine::panel::{Panel, Story};
+use highwater_engine::search::shrink::Shrinking;
 use serde_json::Value;
-use std::ops::RangeInclusive;
 
 impl Model for KraftModel {
     type State = KraftState;
@@ -47,21 +47,37 @@ impl Model for KraftModel {
         }
     }
 
-    fn weight(kind: Kind) -> u32 {
-        Step::ROWS[kind.0]
+    fn facts(&self) -> Facts {
+        let overlooked = "counters, broker epochs to be given out and requests that were handled";
+        Facts {
+            weight: |kind| Step::ROWS[kind.0],
+            usual_length: Some(5..=40),
+            legend: panel::LEGEND,
+            overlooks: (self.settings.view == View::Published).then_some(overlooked),
+            ..Facts::of::<Self>()
+        }
     }
 
-    fn parameters() -> Vec<Parameter<Self>> {
+    fn capabilities(&self) -> Capabilities<Self> {
+        Capabilities::new().with(Shrinking::<Self> {
+            complexity: |model, steps| simplify::complexity(&model.settings, steps),
+            simpler_operations: |_, step, simpler| simplify::steps(*step, simpler),
+            parts: |model| model.settings.brokers.into(),
+            without_part: |model, steps, broker| {
+                let (settings, steps) = simplify::without_broker(&model.settings, steps, broker)?;
+                Some((Self { settings }, steps))
+            },
+            ..Shrinking::default()
+        })
+    }
+
+    fn parameters(&self) -> Vec<Parameter<Self>> {
         parameters::parameters()
     }
 
     fn complete(&mut self) -> Result<(), BadParameter> {
         highwater_engine::model::check_parameters(self)?;
         self.settings.check()
-    }
-
-    fn usual_length(&self) -> Option<RangeInclusive<u32>> {
-        Some(5..=40)
     }
 
     /// This published model and the later one, each with all its rules.
@@ -78,34 +94,12 @@ impl Model for KraftModel {
         state.settings = self.settings;
     }
 
-    fn rules() -> Vec<Rule<Self>> {
+    fn rules(&self) -> Vec<Rule<Self>> {
         parameters::rules()
     }
 
     fn for_exploration(&self) -> Self {
         Self { settings: self.settings.small() }
-    }
-
-    fn overlooks(&self) -> Option<&'static str> {
-        let what = "counters, broker epochs to be given out and requests that were handled";
-        (self.settings.view == View::Published).then_some(what)
-    }
-
-    fn complexity(&self, steps: &[Step]) -> u64 {
-        simplify::complexity(&self.settings, steps)
-    }
-
-    fn simpler_operations(step: &Step, simpler: &mut Vec<Step>) {
-        simplify::steps(*step, simpler);
-    }
-
-    fn parts(&self) -> usize {
-        self.settings.brokers.into()
-    }
-
-    fn without_part(&self, steps: &[Step], broker: usize) -> Option<(Self, Vec<Step>)> {
-        let (settings, steps) = simplify::without_broker(&self.settings, steps, broker)?;
-        Some((Self { settings }, steps))
     }
 
     /// Accepts only existing brokers.
@@ -118,10 +112,6 @@ impl Model for KraftModel {
     fn in_rust(&self) -> String {
         let preset = self.settings.preset;
         format!("highwater::kraft::KraftModel::of(highwater::kraft::Preset::{preset:?})")
-    }
-
-    fn legend() -> Legend {
-        panel::LEGEND
     }
 
     fn draw(&self, state: &KraftState, panel: &mut Panel) {

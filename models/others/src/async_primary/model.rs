@@ -33,7 +33,28 @@ impl Model for AsyncPrimaryModel {
     type Operation = Op;
     type Answer = Answer;
 
-    group_model!("async", "async_primary::AsyncPrimaryModel", panel, operation);
+    group_model!("async", "async_primary::AsyncPrimaryModel", panel);
+
+    fn facts(&self) -> Facts {
+        Facts {
+            weight: |kind| Op::ROWS[kind.0].0,
+            usual_length: Some(5..=40),
+            usual_bounds: "write=2,promote=1,crash_losing=1,restart,isolate=1,heal=1,tick,run_until_idle",
+            legend: panel::LEGEND,
+            ..Facts::of::<Self>()
+        }
+    }
+
+    fn capabilities(&self) -> Capabilities<Self> {
+        Capabilities::new().with(Shrinking::<Self> {
+            complexity: operation::complexity,
+            simpler_operations: |_, operation, simpler| operation::simplify(*operation, simpler),
+            parts: |model| model.settings.nodes,
+            without_part: operation::smaller_cluster,
+            renamed: |model, operations| (*model, renamed(operations, 1)),
+            ..Shrinking::default()
+        })
+    }
 
     fn offer(&self, state: &State, offered: &mut Vec<Op>) {
         let (Hosts { all, up, .. }, Offers { keys, left_out, .. }) = (&state.hosts, self.offers);
@@ -68,7 +89,7 @@ impl Model for AsyncPrimaryModel {
         }
     }
 
-    fn parameters() -> Vec<Parameter<Self>> {
+    fn parameters(&self) -> Vec<Parameter<Self>> {
         parameters! { Self, Rules in settings.rules;
             "nodes" = settings.nodes in 1..=MAX_NODES, "Number of nodes, including the primary", of(Scope::Drawn);
             "backlog_size" = settings.backlog_entries in 1..=1000,
@@ -100,10 +121,6 @@ impl Model for AsyncPrimaryModel {
         Self { offers: offers.with_room_for(operations), ..*self }
     }
 
-    fn usual_bounds() -> &'static str {
-        "write=2,promote=1,crash_losing=1,restart,isolate=1,heal=1,tick,run_until_idle"
-    }
-
     /// All nodes are interchangeable: no step depends on a node's id.
     fn symmetries(&self) -> Result<Vec<Renaming>, String> {
         Ok(Renaming::all(self.settings.nodes))
@@ -111,16 +128,6 @@ impl Model for AsyncPrimaryModel {
 
     fn identify_renamed(&self, state: &State, renaming: &Renaming, words: &mut Words) {
         state.identify_renamed(renaming, words);
-    }
-
-    fn without_part(&self, operations: &[Op], node: usize) -> Option<(Self, Vec<Op>)> {
-        let nodes = self.settings.nodes.checked_sub(1).filter(|&nodes| nodes > 0)?;
-        let settings = Settings { nodes, ..self.settings };
-        Some((Self { settings, ..*self }, without_node(operations, node)))
-    }
-
-    fn renamed(&self, operations: &[Op]) -> (Self, Vec<Op>) {
-        (*self, renamed(operations, 1))
     }
 
     /// Accepts only existing replicas.

@@ -78,3 +78,13 @@ pub(super) fn simplify(operation: Op, simpler: &mut Vec<Op>) {
         _ => {}
     }
 }
+
+pub(super) fn smaller_cluster(
+    model: &AsyncPrimaryModel,
+    operations: &[Op],
+    node: usize,
+) -> Option<(AsyncPrimaryModel, Vec<Op>)> {
+    let nodes = model.settings.nodes.checked_sub(1).filter(|&nodes| nodes > 0)?;
+    let settings = Settings { nodes, ..model.settings };
+    Some((AsyncPrimaryModel { settings, ..*model }, without_node(operations, node)))
+}

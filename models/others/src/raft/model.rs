@@ -29,13 +29,34 @@ impl Model for RaftModel {
     type Operation = Op;
     type Answer = Answered;
 
-    group_model!("raft", "raft::RaftModel", panel, operation);
+    group_model!("raft", "raft::RaftModel", panel);
+
+    fn facts(&self) -> Facts {
+        Facts {
+            weight: |kind| Op::ROWS[kind.0].0,
+            usual_length: Some(5..=40),
+            usual_bounds: "write=1,time_out=2,crash=1,restart,tick",
+            legend: panel::LEGEND,
+            ..Facts::of::<Self>()
+        }
+    }
+
+    fn capabilities(&self) -> Capabilities<Self> {
+        Capabilities::new().with(Shrinking::<Self> {
+            complexity: operation::complexity,
+            simpler_operations: |_, operation, simpler| operation::simplify(*operation, simpler),
+            parts: |model| model.settings.nodes,
+            without_part: operation::smaller_cluster,
+            renamed: |model, operations| (*model, operation::renumbered(operations)),
+            ..Shrinking::default()
+        })
+    }
 
     fn offer(&self, state: &RaftGroup, offered: &mut Vec<Op>) {
         apply::offer(self, state, offered);
     }
 
-    fn parameters() -> Vec<Parameter<Self>> {
+    fn parameters(&self) -> Vec<Parameter<Self>> {
         let mut all = parameters! { Self, Rules in settings.rules;
             "nodes" = settings.nodes in 3..=MAX_NODE_IDS, "Number of nodes";
             "heartbeat_interval" = settings.heartbeat_interval_ticks in 1..=100,
@@ -52,20 +73,6 @@ impl Model for RaftModel {
     fn for_exploration(&self) -> Self {
         let settings = Settings { heartbeat_interval_ticks: 1, ..self.settings };
         Self { settings, ..*self }
-    }
-
-    fn usual_bounds() -> &'static str {
-        "write=1,time_out=2,crash=1,restart,tick"
-    }
-
-    fn without_part(&self, operations: &[Op], node: usize) -> Option<(Self, Vec<Op>)> {
-        let nodes = self.settings.nodes.checked_sub(1).filter(|&nodes| nodes >= 3)?;
-        let settings = Settings { nodes, ..self.settings };
-        Some((Self { settings, ..*self }, without_node(operations, node)))
-    }
-
-    fn renamed(&self, operations: &[Op]) -> (Self, Vec<Op>) {
-        (*self, operation::renumbered(operations))
     }
 
     /// Accepts only existing nodes and links.

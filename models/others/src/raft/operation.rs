@@ -94,3 +94,13 @@ pub(super) fn renumbered(operations: &[Op]) -> Vec<Op> {
     writes.zip(1..).for_each(|(value, number)| *value = number);
     renamed
 }
+
+pub(super) fn smaller_cluster(
+    model: &RaftModel,
+    operations: &[Op],
+    node: usize,
+) -> Option<(RaftModel, Vec<Op>)> {
+    let nodes = model.settings.nodes.checked_sub(1).filter(|&nodes| nodes >= 3)?;
+    let settings = Settings { nodes, ..model.settings };
+    Some((RaftModel { settings, ..*model }, without_node(operations, node)))
+}

@@ -41,14 +41,38 @@ impl Model for WalModel {
     type Operation = Op;
     type Answer = Answer;
 
-    group_model!("wal", "wal::WalModel", panel, operation);
-    log_model!(WalBranch, "a crash that loses unflushed records; `crash` then loses none");
+    group_model!("wal", "wal::WalModel", panel);
+    log_model!(Op);
+
+    fn facts(&self) -> Facts {
+        Facts {
+            weight: |kind| Op::ROWS[kind.0].0,
+            usual_length: Some(5..=40),
+            usual_bounds: "write+submit=2,promote=1,crash+crash_losing=1,restart,isolate=1,heal=1,tick",
+            classes: log_classes!(Op),
+            describe_class: |_| "a crash that loses unflushed records; `crash` then loses none",
+            branches: WalBranch::WORDS,
+            legend: panel::LEGEND,
+            ..Facts::of::<Self>()
+        }
+    }
+
+    fn capabilities(&self) -> Capabilities<Self> {
+        Capabilities::new().with(Shrinking::<Self> {
+            complexity: operation::complexity,
+            simpler_operations: |_, operation, simpler| operation::simplify(*operation, simpler),
+            parts: |model| model.settings.nodes,
+            without_part: operation::smaller_cluster,
+            merged: |_, first, second| operation::merged(*first, *second),
+            ..Shrinking::default()
+        })
+    }
 
     fn offer(&self, state: &WalGroup, offered: &mut Vec<Op>) {
         offers::offer(self.offers, state, offered);
     }
 
-    fn parameters() -> Vec<Parameter<Self>> {
+    fn parameters(&self) -> Vec<Parameter<Self>> {
         parameters! { Self, WalRules in settings.rules;
             "nodes" = settings.nodes in 1..=MAX_NODES, "Number of nodes; the first starts as primary";
             "synchronous_standbys" = synchronous_standbys in 0..=MAX_NODES - 1,
@@ -88,18 +112,6 @@ impl Model for WalModel {
 
     fn offering_like(&self, operations: &[Op]) -> Self {
         Self { offers: offers::like(operations), ..*self }
-    }
-
-    fn usual_bounds() -> &'static str {
-        "write+submit=2,promote=1,crash+crash_losing=1,restart,isolate=1,heal=1,tick"
-    }
-
-    /// Keeps the first node, because it starts as primary.
-    fn without_part(&self, operations: &[Op], node: usize) -> Option<(Self, Vec<Op>)> {
-        let mut smaller = (node > 0).then_some(*self)?;
-        smaller.settings.nodes -= 1;
-        smaller.synchronous_standbys -= usize::from(node <= self.synchronous_standbys);
-        Some((smaller, without_node(operations, node)))
     }
 
     /// Accepts only existing nodes and links.

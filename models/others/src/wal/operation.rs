@@ -98,7 +98,7 @@ has_fields!(Op);
 
 /// Complexity of a scenario, apart from its length: its parameters, and the kinds and fields of its operations.
 pub(super) fn complexity(model: &WalModel, operations: &[Op]) -> u64 {
-    let parameters = WalModel::parameters();
+    let parameters = model.parameters();
     let numbers = parameters.iter().filter_map(|it| it.get(model).as_u64());
     let is_counted = |field: &str| !matches!(field, "node" | "peer");
     let operations = operations.iter().map(|it| Op::ROWS[it.kind().0].1 + it.sum(is_counted));
@@ -140,4 +140,22 @@ pub(super) fn simplify(operation: Op, simpler: &mut Vec<Op>) {
         }
         _ => {}
     }
+}
+
+/// Keeps the first node, because it starts as primary.
+pub(super) fn smaller_cluster(
+    model: &WalModel,
+    operations: &[Op],
+    node: usize,
+) -> Option<(WalModel, Vec<Op>)> {
+    let mut smaller = (node > 0).then_some(*model)?;
+    smaller.settings.nodes -= 1;
+    smaller.synchronous_standbys -= usize::from(node <= model.synchronous_standbys);
+    Some((smaller, without_node(operations, node)))
+}
+
+/// Merges operations that only advance time.
+pub(super) fn merged(first: Op, second: Op) -> Option<Op> {
+    let is_time = |it| matches!(it, Op::Tick | Op::RunUntilIdle);
+    (is_time(first) && is_time(second)).then_some(Op::RunUntilIdle)
 }

@@ -139,8 +139,9 @@ fn run(model: &KraftModel, dice: &mut Dice) -> Vec<World> {
     let (mut world, mut worlds) = (World::default(), Vec::new());
     for _ in 0..120 {
         let offered = model.operations(&state).into_iter();
-        let weighted = offered
-            .flat_map(|step| std::iter::repeat_n(step, KraftModel::weight(step.kind()) as usize));
+        let weighted = offered.flat_map(|step| {
+            std::iter::repeat_n(step, (model.facts().weight)(step.kind()) as usize)
+        });
         let weighted: Vec<_> = weighted.collect();
         if weighted.is_empty()
             || model.apply(&mut state, &dice.pick(&weighted)) != Outcome::Applied(())

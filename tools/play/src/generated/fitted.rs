@@ -4,8 +4,9 @@ use crate::downtime::{Downtime, Outage, change_out_of_service};
 use crate::system::lacked_step;
 use highwater_engine::model::{Model, Operation, Outcome};
 use highwater_engine::run::{Scenario, caught};
+use highwater_engine::search::shrink::Shrinking;
 use highwater_registry::Registration;
-use highwater_registry::any::AnyModel;
+use highwater_registry::any::{AnyModel, AnyOperation};
 use highwater_registry::plan::{Ack, Action, ClusterView, Plan, Stage, Unplayable};
 use serde_json::json;
 use std::collections::BTreeSet;
@@ -135,8 +136,7 @@ impl Fitter<'_> {
 
     /// The scenario with a simpler operation at this place, if that is possible.
     fn simpler(&self, scenario: &Scenario<AnyModel>, place: usize) -> Option<Scenario<AnyModel>> {
-        let mut simpler = Vec::new();
-        AnyModel::simpler_operations(&scenario.operations[place], &mut simpler);
+        let simpler = simpler_operations(&scenario.model, &scenario.operations[place]);
         simpler.into_iter().find_map(|operation| {
             let mut operations = scenario.operations.clone();
             operations[place] = operation;
@@ -188,8 +188,7 @@ impl Fitter<'_> {
         let operations = numbers.filter_map(|place| fitted.scenario.operations.get(place));
         // Simpler operations first: among writes, those that wait for the acknowledgement are simpler.
         let first = operations.take(1).flat_map(|operation| {
-            let mut simpler = Vec::new();
-            AnyModel::simpler_operations(operation, &mut simpler);
+            let mut simpler = simpler_operations(&fitted.scenario.model, operation);
             simpler.push(operation.clone());
             simpler
         });
@@ -199,6 +198,13 @@ impl Fitter<'_> {
         });
         with_write.find(Fitted::has_something_to_lose).unwrap_or(fitted)
     }
+}
+
+/// The operations that may replace this one, the simplest first.
+pub(super) fn simpler_operations(model: &AnyModel, operation: &AnyOperation) -> Vec<AnyOperation> {
+    let mut simpler = Vec::new();
+    (Shrinking::usual(model).simpler_operations)(model, operation, &mut simpler);
+    simpler
 }
 
 fn is_of_client(action: &Action) -> bool {

@@ -3,12 +3,13 @@
 //! A run takes seconds, and can differ each time. So only few candidates are tried, the largest removals first. If the
 //! first scenario does not always fail, each candidate is played more than once.
 
+use super::fitted::simpler_operations;
 use crate::driver::DriverError;
 use crate::generated::fitted::{Fitted, Fitter};
 use crate::generated::player::Player;
 use crate::generated::{Campaign, Found};
 use crate::report::{Played, Verdict};
-use highwater_engine::model::{Checked, Model};
+use highwater_engine::model::Checked;
 use highwater_engine::run::{Scenario, run};
 use highwater_engine::search::shrink::{Shrinker, Target};
 use highwater_registry::any::AnyModel;
@@ -126,11 +127,9 @@ impl Shrinking<'_, '_> {
     /// Replaces operations by simpler ones.
     fn simplify(&mut self) -> Result<(), DriverError> {
         for place in 0..self.best.scenario.operations.len() {
-            let mut simpler = Vec::new();
             // A simpler scenario may be shorter.
             let Some(operation) = self.best.scenario.operations.get(place) else { break };
-            AnyModel::simpler_operations(operation, &mut simpler);
-            for operation in simpler {
+            for operation in simpler_operations(&self.best.scenario.model, operation) {
                 if !(self.may_shrink)() {
                     return Ok(());
                 }

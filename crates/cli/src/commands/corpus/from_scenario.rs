@@ -68,7 +68,7 @@ impl FromScenario {
 /// A line with the configuration of `scenario` that its input lacks when it is read as `decoded`; may be empty.
 fn lost_configuration<M: Checked>(scenario: &Scenario<M>, decoded: &M) -> String {
     let model = &scenario.model;
-    let mut parameters = model.own_parameters();
+    let mut parameters = model.parameters();
     parameters.retain(|one| {
         matches!(one.scope(), Scope::Model | Scope::Drawn) && one.get(model) != one.get(decoded)
     });

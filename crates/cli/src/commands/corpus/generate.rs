@@ -60,7 +60,7 @@ impl Generate {
         let interesting =
             pool.install(|| self.interesting(&source, self.sequences, &model, codec))?;
         let mut minimized = pool.install(|| minimize(&interesting, codec));
-        if model.has_nodes() {
+        if model.facts().has_nodes {
             // Minimized runs have a few steps, so the mutator could continue from no deep state.
             let (source, _) =
                 registered.sequences.source_of_usual_length(&model, &SequenceOptions::default());

@@ -8,9 +8,9 @@ use crate::lab::typed::Typed;
 use crate::lab::{Exit, Failed, Pages, interrupt, memory};
 use crate::report::{Finding, ProofReport};
 use highwater_base::stop;
-use highwater_engine::any_network::Task;
 use highwater_engine::model::Checked;
 use highwater_engine::search::shrink::{Case, Shrinker, Target};
+use highwater_registry::proof::{Task, prove};
 use highwater_render::{Picture, TEXT_WIDTH};
 use highwater_types::PropertyId;
 use std::time::{Duration, Instant};
@@ -43,8 +43,8 @@ impl Explore {
         (task.climbs_on, task.proceed, task.progress) = (self.duration.is_some(), &proceed, &show);
         task.states_max = self.max_states.unwrap_or(u64::MAX);
         task.memory_max = memory::budget(self.max_memory)? as u64;
-        let ladder = thread_pool(self.threads)?
-            .install(|| stop::within(limit, || model.explore_any_network(&task)));
+        let ladder =
+            thread_pool(self.threads)?.install(|| stop::within(limit, || prove(model, &task)));
         bar.finish_and_clear();
         let (ladder, seconds) = (ladder?, started.elapsed().as_secs_f64());
         let report = ProofReport::of(model, &task, &ladder, interrupt::is_requested());

@@ -8,6 +8,7 @@ use crate::lab::options::ModelArguments;
 use crate::report::{Ending, Stage, is_fault_parameter};
 use highwater_engine::model::{Checked, Parameter, Scope};
 use highwater_registry::Registration;
+use highwater_registry::options::OptionEffects;
 
 /// The models of a nightly run, with the user's options.
 pub(super) struct Configuration<M> {
@@ -40,7 +41,7 @@ impl<M: Checked> Configuration<M> {
     /// Names the configuration, and the defaults in which `search` differs.
     pub(super) fn stage(&self, registered: &Registration<M>, given: &ModelArguments) -> Stage {
         let model = self.wider.as_ref().map_or(&self.strict, |(wider, _)| wider);
-        let mut shown = model.own_parameters();
+        let mut shown = model.parameters();
         shown.retain(|one| match one.scope() {
             Scope::Model => one.is_told(model),
             _ => given.parameters.iter().any(|(option, _)| *option == one.option()),
@@ -48,7 +49,8 @@ impl<M: Checked> Configuration<M> {
         let (name, title) = (model.name(), model.title());
         let title = if title.contains(name) { title } else { format!("{name} {title}") };
         let mut remarks = String::new();
-        let varied = model.varied(&model.fixed_parameters()).join(", ").replace('_', " ");
+        let varied = (OptionEffects::usual(model).varied)(model, &model.fixed_parameters());
+        let varied = varied.join(", ").replace('_', " ");
         remarks.extend((!varied.is_empty()).then(|| format!("; some runs vary {varied}")));
         let (usual, strict) = (&registered.model, &registered.strict);
         let mut others = differing(model, usual);
@@ -66,14 +68,14 @@ impl<M: Checked> Configuration<M> {
                 .map(|one| format!(", {} {}", one.heading(), one.in_words(model)));
             format!("{title}{}{remarks}", told.collect::<String>())
         };
-        let brief = model.has_nodes().then(|| with(&|it| !is_fault_parameter(it.name())));
+        let brief = model.facts().has_nodes.then(|| with(&|it| !is_fault_parameter(it.name())));
         Stage { brief, ..Stage::new(Stage::CONFIGURATION, Ending::Ran, with(&|_| true)) }
     }
 }
 
 /// The parameters in which two configurations differ, without those that each sequence draws.
 fn differing<M: Checked>(model: &M, other: &M) -> Vec<Parameter<M>> {
-    let mut parameters = model.own_parameters();
+    let mut parameters = model.parameters();
     parameters.retain(|one| {
         matches!(one.scope(), Scope::Model | Scope::Offers) && one.get(model) != one.get(other)
     });

@@ -58,7 +58,7 @@ pub(super) fn add_earlier_nights<M: Checked>(
         // Tonight's searches were not clean, so the totals of earlier nightly runs are void.
         return Ok(FILE.remove(&file)?);
     };
-    let parameters = model.own_parameters().into_iter();
+    let parameters = model.parameters().into_iter();
     let parameters = parameters.map(|one| json!([one.name(), one.get(model)]));
     let mut totals = Totals {
         format: FORMAT.into(),

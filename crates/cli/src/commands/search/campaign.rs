@@ -34,7 +34,7 @@ impl<M: Checked> SearchRun<'_, M> {
         let started = Instant::now();
         print_deadline(search.duration);
         watch::trail_all_runs(true);
-        let partial = Arc::new(PartialResults::new::<M>(started, campaign.range.start));
+        let partial = Arc::new(PartialResults::new(started, campaign.range.start));
         let whole = || match workers {
             None => pool.install(|| {
                 let mut found = Findings::new(self);

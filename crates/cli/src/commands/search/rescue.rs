@@ -22,8 +22,8 @@ pub(super) struct PartialResults {
 }
 
 impl PartialResults {
-    pub(super) fn new<M: Checked>(started: Instant, first: u64) -> Self {
-        let (tally, groups) = (Tally::new::<M>(), Groups::default());
+    pub(super) fn new(started: Instant, first: u64) -> Self {
+        let (tally, groups) = (Tally::default(), Groups::default());
         let results = Results { range: first..first, tally, groups, ended: Ended::Complete };
         Self { started, results: Mutex::new(results) }
     }

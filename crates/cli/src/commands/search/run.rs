@@ -11,6 +11,7 @@ use highwater_engine::run::{caught, difference_of_runs};
 use highwater_engine::scenario::Found;
 use highwater_engine::search::shrink::Target;
 use highwater_engine::search::{Candidate, Groups, SequenceOptions, Shrunk, Source, shrink_all};
+use highwater_registry::options::OptionEffects;
 use highwater_types::Selection;
 use serde_json::{Map, Value, json};
 use std::ops::RangeInclusive;
@@ -130,7 +131,7 @@ impl<M: Checked> SearchRun<'_, M> {
         });
         // Such sequences are not those of `--ops` with the same range: long ones are rarer.
         let is_chosen =
-            search.drawn.length.operations.is_none() && self.model.usual_length().is_none();
+            search.drawn.length.operations.is_none() && self.model.facts().usual_length.is_none();
         if is_chosen && self.lengths != SequenceOptions::default().operations {
             options["ops_lengthened"] = true.into();
         }
@@ -148,7 +149,8 @@ impl<M: Checked> SearchRun<'_, M> {
         if !configuration.is_empty() {
             options["configuration"] = configuration.into();
         }
-        let varied = self.model.varied(&self.model.fixed_parameters());
+        let varied =
+            (OptionEffects::usual(&self.model).varied)(&self.model, &self.model.fixed_parameters());
         if !varied.is_empty() {
             options["varied"] = varied.into();
         }
@@ -157,7 +159,7 @@ impl<M: Checked> SearchRun<'_, M> {
 
     /// The configuration that all sequences share, without the rules.
     fn configuration(&self) -> Map<String, Value> {
-        let parameters = self.model.own_parameters().into_iter();
+        let parameters = self.model.parameters().into_iter();
         let own = parameters.filter(|one| one.scope() == Scope::Model && one.is_told(&self.model));
         own.map(|one| (one.name().to_owned(), one.get(&self.model))).collect()
     }

@@ -58,7 +58,7 @@ impl SequenceArguments {
         registered: &Registration<M>,
         model: &M,
     ) -> Result<SequenceOptions, Failed> {
-        let operations = self.length.operations.clone().or_else(|| model.usual_length());
+        let operations = self.length.operations.clone().or_else(|| model.facts().usual_length);
         Ok(SequenceOptions {
             operations: operations.unwrap_or(SequenceOptions::default().operations),
             profile: self.profile_of(registered)?,

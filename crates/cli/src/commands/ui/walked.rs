@@ -46,7 +46,7 @@ pub(super) fn here(file: &AnyScenario, selection: Selection) -> Value {
     json!({
         "offers": offers,
         "over": over,
-        "can_be_left": scenario.model.run_facts().has_second_phase,
+        "can_be_left": scenario.model.run_facts().later_phases.is_some(),
         "statements": walk::statements_after(scenario),
         "checks": walk::checks(scenario, selection),
     })

@@ -5,6 +5,7 @@ use highwater_engine::model::{Checked, Kind};
 use highwater_engine::run::NO_PANIC;
 use highwater_engine::search::{Answered, Tally};
 use highwater_engine::test_scope::{Method, TestScope};
+use highwater_registry::options::OptionEffects;
 use highwater_types::{PropertyId, Selection};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
@@ -22,7 +23,7 @@ impl Coverage {
         scope: TestScope,
     ) -> Self {
         let facts = model.facts();
-        let absent = model.absent_kinds();
+        let absent = (OptionEffects::usual(model).absent_kinds)(model);
         let operations = facts.kinds.iter().enumerate().map(|(kind, name)| {
             (*name, operation_counts(tally, Kind(kind), absent.contains(name)))
         });

@@ -80,7 +80,7 @@ impl<M: Checked> ExploreReport<'_, M> {
             .fact("Bounds", if bounds.len() > ROOM { bounds.replace(',', ", ") } else { bounds });
         summary.fact(
             "With",
-            configuration_of(model, &|it| model.has_nodes() && is_fault_parameter(it)),
+            configuration_of(model, &|it| model.facts().has_nodes && is_fault_parameter(it)),
         );
         summary.fact("Satisfied", self.seen().join(", "));
         match verdict {

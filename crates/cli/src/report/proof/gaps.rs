@@ -2,9 +2,9 @@
 
 use super::{ProofReport, bounds_of, never_succeeded};
 use crate::report::summary::unreached;
-use highwater_engine::any_network::{End, Rung};
 use highwater_engine::model::Checked;
 use highwater_engine::result::{Cause, CheckResult, Gap};
+use highwater_registry::proof::{End, Rung};
 
 /// The most bounds that a screen lists of those that were cut short, if the first ones are among them.
 const LISTED_MAX: usize = 3;

@@ -5,9 +5,9 @@ use crate::lab::typed::Typed;
 use crate::report::explore::configuration_of;
 use crate::report::survey::FindingPage;
 use crate::report::{Summary, is_fault_parameter};
-use highwater_engine::any_network::{End, Resource, Rung};
 use highwater_engine::model::Checked;
 use highwater_engine::result::Verdict;
+use highwater_registry::proof::{End, Resource, Rung};
 use highwater_render::{Cell, Survey};
 use std::cmp::Reverse;
 

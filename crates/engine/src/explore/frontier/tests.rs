@@ -2,7 +2,6 @@ use super::*;
 use crate::explore::counter::Counter;
 use crate::explore::erased::TypedModel;
 use crate::explore::exploration::{Exploration, Limits};
-use crate::model::Checked;
 
 /// An exploration ends before the table exceeds its memory limit.
 #[test]
@@ -13,7 +12,7 @@ fn the_table_respects_the_memory_limit() {
     };
     let unlimited = exploration(usize::MAX);
     let typed = TypedModel::of(&unlimited);
-    let expander = Counter.expander(&unlimited);
+    let expander = crate::explore::expander(&unlimited);
     let frontier = |memory_max| {
         let plan = Plan::of(&exploration(memory_max), &typed, &*expander);
         Frontier::new(plan, None, None).unwrap()

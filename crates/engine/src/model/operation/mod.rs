@@ -17,7 +17,7 @@ use std::fmt::Debug;
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Kind(pub usize);
 
-/// The number of a class of operations in [`Model::classes`](crate::model::Model::classes). Operations of one kind can
+/// The number of a class of operations in [`Facts::classes`](crate::model::Facts::classes). Operations of one kind can
 /// belong to different classes.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Class(pub usize);

@@ -3,6 +3,7 @@
 //! The violation must stay the same: the same property, kind and phase. Each step makes the scenario shorter, or
 //! simpler at the same length, so shrinking ends.
 
+mod capability;
 mod configuration;
 mod delete;
 mod merge;
@@ -10,6 +11,8 @@ mod parts;
 mod rename;
 mod replace;
 mod reschedule;
+
+pub use capability::Shrinking;
 
 use crate::model::{Aftermath, Checked};
 use crate::run::{Failure, Phase, Run, Scenario, careful_if_it_panics, needed_for};
@@ -51,7 +54,7 @@ pub struct Case<M: Checked> {
 impl<M: Checked> Case<M> {
     fn size(&self) -> (usize, u64) {
         let Scenario { model, operations, .. } = &self.scenario;
-        (operations.len(), model.complexity(operations))
+        (operations.len(), (Shrinking::usual(model).complexity)(model, operations))
     }
 }
 
@@ -174,9 +177,11 @@ impl<'g, J> Shrinker<'g, J> {
         {
             return None;
         }
-        let Scenario { model, start, operations } = &case.scenario;
-        let recovery =
-            model.written_out_recovery_after(*start, operations, Some(self.target.property));
+        let Scenario { model, operations, .. } = &case.scenario;
+        let recovery = (Shrinking::usual(model).written_out_recovery)(
+            &case.scenario,
+            Some(self.target.property),
+        );
         let longer = [operations.clone(), recovery].concat();
         let target = Target { phase: Phase::Operations, ..self.target };
         self.try_target(&case.scenario.with(longer), &target)

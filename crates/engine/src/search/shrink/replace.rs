@@ -1,7 +1,7 @@
 //! Replaces operations by simpler ones from the model, such as a crash by an isolation, or a waiting write by one that
 //! does not wait.
 
-use super::{Case, Judge, Shrinker};
+use super::{Case, Judge, Shrinker, Shrinking};
 use crate::model::Checked;
 
 /// True if anything was replaced.
@@ -9,12 +9,13 @@ pub(super) fn run<M: Checked, J: Judge<M>>(
     shrinker: &mut Shrinker<'_, J>,
     case: &mut Case<M>,
 ) -> bool {
+    let Shrinking { simpler_operations, .. } = Shrinking::usual(&case.scenario.model);
     let mut has_changed = false;
     let mut index = 0;
     let mut simpler = Vec::new();
     while index < case.scenario.operations.len() {
         simpler.clear();
-        M::simpler_operations(&case.scenario.operations[index], &mut simpler);
+        simpler_operations(&case.scenario.model, &case.scenario.operations[index], &mut simpler);
         for other in simpler.drain(..) {
             let mut operations = case.scenario.operations.clone();
             operations[index] = other;

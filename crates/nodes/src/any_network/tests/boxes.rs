@@ -12,10 +12,10 @@ use crate::checks::situation_bits;
 use crate::{Answer, Id, Io, LogNode, LogView, Node, Nodes, Request, Value};
 use highwater_base::parallel::lock;
 use highwater_base::test_size::sized;
-use highwater_engine::any_network::{End, Rung};
 use highwater_engine::declare_model;
 use highwater_engine::model::with_rule;
 use highwater_invariants::{PropertyId, Selection};
+use highwater_registry::proof::{End, Rung};
 use std::sync::Mutex;
 
 /// Runs the boxes alone, and then `then` on their table.

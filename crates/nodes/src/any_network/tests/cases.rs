@@ -4,7 +4,6 @@ use super::{Stop, audit, rung, searched};
 use crate::{
     Cluster, Electing, Fault, Id, Io, Limit, LogNode, LogView, Node, Nodes, Request, Value,
 };
-use highwater_engine::any_network::{End, Rung, Task};
 use highwater_engine::collections::Set;
 use highwater_engine::declare_model;
 use highwater_engine::model::{Checked, Fixed, with_rule};
@@ -12,6 +11,7 @@ use highwater_engine::property::{Property, always};
 use highwater_engine::scenario::property_named;
 use highwater_engine::search::SequenceOptions;
 use highwater_invariants::Selection;
+use highwater_registry::proof::{End, Rung, Task, prove};
 use std::hash::{Hash, Hasher};
 use std::sync::atomic::{AtomicU32, Ordering::Relaxed};
 
@@ -220,7 +220,7 @@ fn equal_messages_of_two_processes_are_told_apart() {
 #[test]
 fn a_property_of_the_messages_in_flight_is_refused() {
     let model = model(&[]);
-    let why = model.explore_any_network(&Task::new(model.usual())).unwrap_err();
+    let why = prove(&model, &Task::new(model.usual())).unwrap_err();
     assert!(why.contains("`Cluster::messages`"), "{why}");
 }
 
@@ -260,10 +260,7 @@ fn the_limit_of_states_also_holds_for_one_node() {
     let mut task = Task::new(Selection::NONE);
     task.operations = Some("deliver");
     task.states_max = 10;
-    assert_eq!(
-        model(&["counts"]).explore_any_network(&task).unwrap().rungs[0].reason,
-        "too many states"
-    );
+    assert_eq!(prove(&model(&["counts"]), &task).unwrap().rungs[0].reason, "too many states");
 }
 
 #[test]

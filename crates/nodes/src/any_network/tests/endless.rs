@@ -5,10 +5,10 @@ use super::super::race::Lessons;
 use super::super::stop::ENDLESS;
 use super::{Stop, configuration};
 use crate::{Id, Io, Node, Nodes, Request};
-use highwater_engine::any_network::{End, Rung, Task};
 use highwater_engine::declare_model;
-use highwater_engine::model::{Checked, with_rule};
+use highwater_engine::model::with_rule;
 use highwater_invariants::Selection;
+use highwater_registry::proof::{End, Rung, Task, prove};
 use std::collections::BTreeMap;
 
 declare_model! {
@@ -124,7 +124,7 @@ fn a_field_with_a_cap_is_proved() {
 }
 
 fn ladder(model: &Nodes<Hoarder>) -> Vec<Rung> {
-    model.explore_any_network(&Task::new(Selection::NONE)).unwrap().rungs
+    prove(model, &Task::new(Selection::NONE)).unwrap().rungs
 }
 
 #[test]

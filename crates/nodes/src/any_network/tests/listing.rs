@@ -1,12 +1,12 @@
 //! Properties that call `operations`.
 
 use crate::{Cluster, Id, Io, Node, Nodes, Step};
-use highwater_engine::any_network::{End, Ladder, Task};
 use highwater_engine::declare_model;
-use highwater_engine::model::{Checked, Model};
+use highwater_engine::model::Model;
 use highwater_engine::property::{Property, Transition, always, reachable, step};
 use highwater_engine::scenario::property_named;
 use highwater_invariants::Selection;
+use highwater_registry::proof::{End, Ladder, Task, prove};
 
 declare_model! {
     struct Beats {
@@ -77,7 +77,7 @@ fn explored(notes: u8, property: &str) -> Result<Ladder<Nodes<Member>>, String> 
     let model = Nodes::new(2, Beats { notes });
     let mut task = Task::new(Selection::only(property_named(&model, property).unwrap()));
     task.operations = Some("deliver");
-    model.explore_any_network(&task)
+    prove(&model, &task)
 }
 
 #[test]

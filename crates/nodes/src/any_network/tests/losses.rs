@@ -7,13 +7,13 @@ use crate::{
 };
 use highwater_base::dice::Dice;
 use highwater_base::test_size::sized;
-use highwater_engine::any_network::{End, Task};
 use highwater_engine::declare_model;
 use highwater_engine::explore::{Bounds, Used};
-use highwater_engine::model::{Checked, Model};
+use highwater_engine::model::Model;
 use highwater_engine::run::{Phase, Scenario, run};
 use highwater_engine::search::shrink::Case;
 use highwater_invariants::{PropertyId, Selection};
+use highwater_registry::proof::{End, Task, prove};
 
 const DURABILITY: Selection = Selection::only(PropertyId::AckedDurability);
 
@@ -106,14 +106,14 @@ fn counterexample(
     let mut task = Task::new(selection);
     task.operations = Some(bounds);
     task.states_max = STATES_MAX;
-    let ladder = model.explore_any_network(&task).unwrap();
+    let ladder = prove(model, &task).unwrap();
     assert!(matches!(ladder.rungs[0].end, End::Proved | End::Violated), "{:?}", ladder.rungs);
     ladder.counterexample
 }
 
 fn random_run<N: Node>(model: &Nodes<N>, bounds: &str, seed: u64) -> Scenario<Nodes<N>> {
     let bounds = format!("{bounds},restart,deliver,timeout,drop,duplicate=1");
-    let bounds = Bounds::parse::<Nodes<N>>(&bounds).unwrap();
+    let bounds = Bounds::parse(model, &bounds).unwrap();
     let offering = model.offering_classes(&|class| bounds.offers(class));
     let mut cluster = model.start(0).unwrap();
     let mut used = Used::default();

@@ -4,12 +4,12 @@ use super::{STATES_MAX, Stop, rung, rung_within, searched};
 use crate::{
     Answer, Cluster, Fault, Id, Io, Level, Limit, LogNode, LogView, Node, Nodes, Request, Step,
 };
-use highwater_engine::any_network::{End, Rung, Task};
 use highwater_engine::declare_model;
-use highwater_engine::model::{Checked, Model, with_rule};
+use highwater_engine::model::{Model, with_rule};
 use highwater_engine::property::{Property, Transition, always, step};
 use highwater_engine::scenario::property_named;
 use highwater_invariants::Selection;
+use highwater_registry::proof::{End, Rung, Task, prove};
 use std::hash::{Hash, Hasher};
 
 declare_model! {
@@ -251,7 +251,7 @@ fn no_property_may_see_the_messages_in_any_way() {
     let model = model(1, &["flags", "greets"]);
     for property in ["no-delivery", "none-shown"] {
         let task = Task::new(Selection::only(property_named(&model, property).unwrap()));
-        assert!(model.explore_any_network(&task).unwrap_err().contains("sees the messages"));
+        assert!(prove(&model, &task).unwrap_err().contains("sees the messages"));
     }
 }
 

@@ -1,10 +1,10 @@
 //! A violation under [`Node::for_proofs`] is not blamed on the given model without evidence.
 
 use crate::{Cluster, Id, Io, Node, Nodes};
-use highwater_engine::any_network::{Ladder, Task};
 use highwater_engine::declare_model;
 use highwater_engine::model::{Checked, Fixed};
 use highwater_engine::property::{Property, always};
+use highwater_registry::proof::{Ladder, Task, prove};
 
 declare_model! {
     struct Fuse {
@@ -47,7 +47,7 @@ fn explored(length: u8, fixed: Fixed) -> Ladder<Nodes<Burning>> {
     let mut task = Task::new(model.usual());
     task.operations = Some("timeout=1");
     task.fixed = fixed;
-    model.explore_any_network(&task).unwrap()
+    prove(&model, &task).unwrap()
 }
 
 #[test]

@@ -81,7 +81,7 @@ fn configured<N: Node>(model: &Nodes<N>, json: &[u8]) -> Result<Nodes<N>, String
 
 /// The parameters that an input may set. The target chooses the rules, and so the revision of a protocol.
 fn parameters<N: Node>(model: &Nodes<N>) -> Vec<Parameter<Nodes<N>>> {
-    let mut all = model.own_parameters();
+    let mut all = model.parameters();
     all.retain(|it| matches!(it.scope(), Scope::Model | Scope::Drawn));
     all
 }

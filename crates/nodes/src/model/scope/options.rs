@@ -5,7 +5,7 @@ use crate::api::call::Call;
 use crate::api::varying;
 use crate::{Node, Nodes};
 use highwater_base::account::first_few;
-use highwater_engine::model::{Checked, Model, Parameter};
+use highwater_engine::model::{Model, Parameter};
 use highwater_engine::result::{Cause, Gap};
 use serde_json::Value;
 
@@ -86,7 +86,7 @@ fn option_with_one_of<N: Node>(
     option: &str,
     values: impl FnOnce(&Value) -> Vec<Value>,
 ) -> Option<String> {
-    let parameter = Nodes::<N>::parameters().into_iter().find(|it| it.option() == option)?;
+    let parameter = Nodes::<N>::common_parameters().into_iter().find(|it| it.option() == option)?;
     let present = parameter.get(model);
     values(&present).iter().filter(|&it| *it != present).find_map(|value| {
         let mut other = model.clone();

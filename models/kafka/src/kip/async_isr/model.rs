@@ -10,15 +10,16 @@ use crate::kip::names::{ReplicaNames, require_known};
 use crate::kip::panel::LEGEND;
 use crate::kip::state::nodes_of;
 use highwater_engine::model::{
-    BadOperation, Checked, Identity, Model, Operation, Outcome, Parameter, Rule, Words,
+    BadOperation, Capabilities, Checked, Facts, Identity, Model, Operation, Outcome, Parameter,
+    Rule, Words,
 };
-use highwater_engine::panel::{Legend, Panel, Story};
+use highwater_engine::panel::{Panel, Story};
+use highwater_engine::search::shrink::Shrinking;
 use highwater_invariants::{
     Canonical, Checker, Evidence, Findings, InvariantId, NodeId, PropertyId, Renaming, Selection,
     Sink,
 };
 use serde_json::Value;
-use std::ops::RangeInclusive;
 
 /// The model `kip:async-isr`.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -68,12 +69,28 @@ impl Model for AsyncIsrModel {
         Outcome::Applied(())
     }
 
-    fn parameters() -> Vec<Parameter<Self>> {
+    fn parameters(&self) -> Vec<Parameter<Self>> {
         parameters::parameters()
     }
 
-    fn usual_length(&self) -> Option<RangeInclusive<u32>> {
-        Some(5..=40)
+    fn facts(&self) -> Facts {
+        Facts { usual_length: Some(5..=40), legend: LEGEND, ..Facts::of::<Self>() }
+    }
+
+    fn capabilities(&self) -> Capabilities<Self> {
+        Capabilities::new().with(Shrinking::<Self> {
+            complexity: |model, _| simplify::complexity(&model.settings),
+            simpler_models: |model| {
+                simplify::settings(&model.settings).map(|settings| Self { settings }).collect()
+            },
+            parts: |model| model.settings.replicas,
+            without_part: |model, steps, replica| {
+                let (settings, steps) = simplify::without_replica(&model.settings, steps, replica)?;
+                Some((Self { settings }, steps))
+            },
+            renamed: |model, steps| (*model, simplify::renamed(steps)),
+            ..Shrinking::default()
+        })
     }
 
     fn corrected_variants(&self) -> Vec<Self> {
@@ -85,7 +102,7 @@ impl Model for AsyncIsrModel {
         state.settings = self.settings;
     }
 
-    fn rules() -> Vec<Rule<Self>> {
+    fn rules(&self) -> Vec<Rule<Self>> {
         parameters::rules()
     }
 
@@ -105,31 +122,6 @@ impl Model for AsyncIsrModel {
 
     fn identify_renamed(&self, state: &AsyncIsrState, renaming: &Renaming, words: &mut Words) {
         state.identify_renamed(renaming, words);
-    }
-
-    fn complexity(&self, _steps: &[AsyncIsrStep]) -> u64 {
-        simplify::complexity(&self.settings)
-    }
-
-    fn simpler(&self, simpler: &mut Vec<Self>) {
-        simpler.extend(simplify::settings(&self.settings).map(|settings| Self { settings }));
-    }
-
-    fn parts(&self) -> usize {
-        self.settings.replicas
-    }
-
-    fn without_part(
-        &self,
-        steps: &[AsyncIsrStep],
-        replica: usize,
-    ) -> Option<(Self, Vec<AsyncIsrStep>)> {
-        let (settings, steps) = simplify::without_replica(&self.settings, steps, replica)?;
-        Some((Self { settings }, steps))
-    }
-
-    fn renamed(&self, steps: &[AsyncIsrStep]) -> (Self, Vec<AsyncIsrStep>) {
-        (*self, simplify::renamed(steps))
     }
 
     /// Accepts only existing replicas.
@@ -153,10 +145,6 @@ impl Model for AsyncIsrModel {
 
     fn in_rust(&self) -> String {
         "highwater::kip::AsyncIsrModel::default()".into()
-    }
-
-    fn legend() -> Legend {
-        LEGEND
     }
 
     fn draw(&self, state: &AsyncIsrState, panel: &mut Panel) {

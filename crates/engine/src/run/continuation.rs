@@ -1,6 +1,6 @@
 //! Continues a run in many ways, to see whether a violation is only delayed.
 
-use crate::model::{Aftermath, Checked, LaterPhase, Words};
+use crate::model::{Aftermath, Capability, Checked, LaterPhase, Words};
 use highwater_base::dice::Dice;
 use highwater_base::panics::caught;
 use highwater_base::stop;
@@ -16,13 +16,27 @@ const OPERATIONS_MAX: usize = 96;
 /// A run so far.
 type Prefix<M> = (<M as crate::model::Model>::State, <M as Checked>::Ghost);
 
-/// See [`Checked::can_violate`].
+/// Takes the place of [`can_violate`] for a model that wraps another, so that its loops have the inner type.
+#[derive(Debug)]
+pub struct Continuing<M: Checked>(pub fn(&M, &M::State, &M::Ghost, Option<PropertyId>) -> bool);
+
+impl<M: Checked> Capability<M> for Continuing<M> {}
+
+/// Whether a bounded search from this point of a run violates `property`; for `None`, whether it finds a panic.
 #[inline(never)]
-pub(super) fn can_violate<M: Checked>(
+pub fn can_violate<M: Checked>(
     model: &M,
-    prefix: &Prefix<M>,
+    state: &M::State,
+    ghost: &M::Ghost,
     property: Option<PropertyId>,
 ) -> bool {
+    if let Some(Continuing(inner)) = Continuing::of(model) {
+        return inner(model, state, ghost, property);
+    }
+    if model.facts().has_slow_steps {
+        return false;
+    }
+    let prefix = &(state.clone(), ghost.clone());
     let violates = |continuation: &dyn Fn(&mut Findings)| {
         let mut findings = Findings::default();
         let panics = caught(|| continuation(&mut findings)).is_err();
@@ -32,7 +46,7 @@ pub(super) fn can_violate<M: Checked>(
     violates(&|findings| breadth_first(model, prefix, findings))
         || (0..WALKS).any(|walk| {
             violates(&|findings| {
-                walk_from(model, prefix.clone(), Dice::new(0, walk), aftermath, findings)
+                walk_from(model, prefix.clone(), Dice::new(0, walk), aftermath, findings);
             })
         })
 }

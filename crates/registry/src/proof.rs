@@ -1,8 +1,34 @@
 //! The question and the answer of `explore --any-network`. The crate of nodes has the algorithm.
 
-use crate::model::{Checked, Fixed};
-use crate::search::shrink::Case;
+use highwater_engine::model::{Capability, Checked, Fixed};
+use highwater_engine::search::shrink::Case;
 use highwater_types::Selection;
+
+/// The ability to prove properties for any network.
+#[derive(Debug)]
+pub struct Prover<M: Checked> {
+    /// Runs a task on the current rayon pool, or says why it cannot.
+    pub explore: fn(&M, &Task<'_>) -> Result<Ladder<M>, String>,
+    /// Whether `nightly` does that too.
+    pub is_nightly: bool,
+}
+
+impl<M: Checked> Capability<M> for Prover<M> {}
+
+/// Runs a task with the model's [`Prover`].
+///
+/// # Errors
+/// The reason why the model cannot be proved.
+pub fn prove<M: Checked>(model: &M, task: &Task<'_>) -> Result<Ladder<M>, String> {
+    let Some(prover) = Prover::of(model) else {
+        return Err(format!(
+            "--any-network: {} is one state machine, not nodes that exchange messages; choose another --model, or \
+             leave the option out",
+            model.name()
+        ));
+    };
+    (prover.explore)(model, task)
+}
 
 /// What to prove, and within which limits.
 #[derive(Clone)]
