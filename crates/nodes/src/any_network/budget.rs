@@ -1,8 +1,8 @@
 //! The bounds of a rung: those of `explore`, with decisions and epochs, and none for the network.
 
 use crate::Fault;
-use crate::api::faults::Attribute;
-use crate::step::{self, CLASSES};
+use crate::interface::faults::Attribute;
+use crate::interface::step::{self, CLASSES};
 use crate::world::setup::Setup;
 use highwater_engine::explore::{Bounds, Used};
 use highwater_engine::model::{Class, Kind};

@@ -198,7 +198,7 @@ impl Path<'_, '_> {
             let first = steps.len();
             let wire = &world.shared.wire;
             if let Some((from, to, message)) = step.clone().message_mut()
-                && step.kind() != crate::step::DUPLICATE
+                && step.kind() != crate::interface::step::DUPLICATE
                 && !wire.has_copies(from, to, message, 2)
                 && is_needed(step.clone(), false)
             {

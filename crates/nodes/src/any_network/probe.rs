@@ -9,7 +9,7 @@ use super::ids::{InputId, Interned, LabelId, NodeStateId};
 use super::sets::{Outbox, PerHost};
 use super::stop::{Meter, Stop};
 use super::table::{DEPTH_MAX, Origin, Table, Transition};
-use crate::step::OUTCOMES_MAX;
+use crate::interface::step::OUTCOMES_MAX;
 use foldhash::HashMap;
 use highwater_base::dice::Dice;
 

@@ -2,8 +2,9 @@
 
 use super::budget::Budget;
 use crate::checks::Checks;
+use crate::interface::step;
 use crate::world::setup::Setup;
-use crate::{Level, Request, Step, step};
+use crate::{Level, Request, Step};
 use highwater_engine::model::Kind;
 
 const NAMES: [(Kind, &str); 5] = [

@@ -1,7 +1,7 @@
 //! A cluster with its checks, without the type of its nodes. So the rest is compiled once for all protocols.
 
+use crate::api::ghost::{Ghost, OwnGhost};
 use crate::checks::Checks;
-use crate::checks::ghost::{Ghost, OwnGhost};
 use crate::world::{Effects, Simulator, World};
 use crate::{Cluster, Node, Nodes, Step};
 use highwater_engine::model::{Checked, Outcome, Words};

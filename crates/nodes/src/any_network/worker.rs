@@ -10,7 +10,7 @@ use super::coverage::Coverage;
 use super::space::Space;
 use super::stop::{Counts, Proceed, Stop};
 use super::subject::ErasedModel;
-use crate::process::STACK_BYTES;
+use crate::api::process::STACK_BYTES;
 use highwater_base::panics::caught;
 use highwater_base::stop;
 use highwater_engine::watch::report_hang_to;

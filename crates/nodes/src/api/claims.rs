@@ -1,6 +1,6 @@
 //! The claims of progress.
 
-use crate::progress::plan::{Stress, Workload};
+use crate::claims::stress::{Stress, Workload};
 use crate::{Node, Nodes};
 use highwater_engine::vocabulary::Claim;
 

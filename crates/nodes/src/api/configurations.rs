@@ -1,7 +1,7 @@
 //! The further configurations that a model supports.
 
 use crate::api::varying::Varied;
-use crate::process::declarations::Draw;
+use crate::world::declarations::Draw;
 use crate::world::setup::{COPIES, Setup};
 use crate::{Hosted, Node, Nodes};
 use highwater_engine::model::{Fixed, Model, Parameter, rules_off};

@@ -1,6 +1,6 @@
 //! The further epochs of a protocol with a controller.
 
-use crate::api::log_view::epoch_of;
+use crate::interface::log_view::epoch_of;
 use crate::world::epochs::EpochAccess;
 use crate::{Assigning, Assignment, Id, LogNode, Node, Nodes};
 use highwater_invariants::distributed;

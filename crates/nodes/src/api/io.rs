@@ -1,7 +1,7 @@
 //! The effects of a node's step.
 
-use crate::api::faults::Attribute;
-use crate::step::OUTCOMES_MAX;
+use crate::interface::faults::Attribute;
+use crate::interface::step::OUTCOMES_MAX;
 use crate::world::disk::{Disk, Loss};
 use crate::world::{Context, Input, tell};
 use crate::{Answer, Id, MessageName, Node, Request};

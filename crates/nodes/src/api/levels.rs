@@ -1,6 +1,7 @@
 //! The declarations of weak requests.
 
-use crate::{Level, LogNode, Nodes, step};
+use crate::interface::step;
+use crate::{Level, LogNode, Nodes};
 
 impl<N: LogNode> Nodes<N> {
     /// Checks the invariants of a log, and lets clients also write at the level [`Level::Leader`]. By `leader-writes`, a

@@ -1,12 +1,12 @@
 //! The model of a protocol's nodes, as a user sets it up.
 
-use crate::api::call::Call;
 use crate::api::configurations::Configuration;
-use crate::api::faults::{Attribute, Faults};
+use crate::api::process::in_memory::{InMemory, Plain};
+use crate::api::process::replayed::Replayed;
 use crate::api::varying::Values;
-use crate::process::in_memory::{InMemory, Plain};
-use crate::process::replayed::Replayed;
-use crate::progress::plan::{Revision, Stress};
+use crate::claims::stress::{Revision, Stress};
+use crate::interface::call::Call;
+use crate::interface::faults::{Attribute, Faults};
 use crate::world::setup::{COPIES, LogAccess, Part, RECOVERY_TICKS, Role, Setup, Weak};
 use crate::world::storage::{DamageFunction, Storage};
 use crate::world::{Factories, Process, Simulator};
@@ -167,7 +167,7 @@ impl<N: Node> Nodes<N> {
             counts_restarts: N::counts_restarts(),
             lengths: N::LENGTHS,
             is_hosted: false,
-            declared: &crate::process::declarations::NOT_HOSTED,
+            declared: &crate::world::declarations::NOT_HOSTED,
         };
         let factories = Factories { replica: process, controller: None, simulation: None };
         let config = Arc::new(config);

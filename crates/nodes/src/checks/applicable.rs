@@ -2,7 +2,7 @@
 
 use crate::checks::common::{COMMON, RECOVERY};
 use crate::checks::own::{self, APPLIED_STATE, ELECTABLE, LEADER_WRITES, LINEARIZABLE, WEAK_READS};
-use crate::step;
+use crate::interface::step;
 use crate::world::setup::{Part, Setup};
 use highwater_engine::result::{Cause, Gap};
 use highwater_invariants::{PropertyId, Selection};

@@ -1,8 +1,8 @@
 //! Hints in reports, for violations that a correct protocol also shows if its model lacks a declaration.
 
-use crate::api::call::Call;
-use crate::api::log_view::value_in;
-use crate::progress::plan::Event;
+use crate::claims::stress::Event;
+use crate::interface::call::Call;
+use crate::interface::log_view::value_in;
 use crate::world::setup::{Part, Setup};
 use crate::{Fault, Id};
 use highwater_engine::vocabulary::STORM;

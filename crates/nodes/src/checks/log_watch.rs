@@ -1,7 +1,5 @@
 //! Translates the steps of nodes into the events of a partition, for its invariants.
 
-use crate::api::call::Call;
-use crate::api::log_view::{KEY, entry, epoch_of, value_id, value_in};
 use crate::checks::commits::Commit;
 use crate::checks::common::COMMON;
 use crate::checks::electable::Electable;
@@ -14,6 +12,8 @@ use crate::checks::situations::Situations;
 use crate::checks::snapshots;
 use crate::checks::unlogged::Unlogged;
 use crate::checks::weak::WeakRequests;
+use crate::interface::call::Call;
+use crate::interface::log_view::{KEY, entry, epoch_of, value_id, value_in};
 use crate::progress::Recovered;
 use crate::world::setup::Part;
 use crate::world::{Effects, Simulator, World};

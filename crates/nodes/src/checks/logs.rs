@@ -1,7 +1,7 @@
 //! The logs of all replicas, as the invariants of a partition see them.
 
-use crate::api::log_view::{final_members, value_in};
-use crate::api::members::Members;
+use crate::interface::log_view::{final_members, value_in};
+use crate::interface::members::Members;
 use crate::{Assignment, Id, LogView, Request};
 use highwater_invariants::distributed::{Commits, Receiver, Seen, Tracking, Voters};
 use highwater_invariants::vocabulary::commit::Demand;

@@ -5,8 +5,8 @@ mod commits;
 mod common;
 mod electable;
 mod further_epochs;
-pub(crate) mod ghost;
 mod hints;
+mod hosted;
 mod linearizability;
 mod log_watch;
 mod logs;
@@ -14,8 +14,7 @@ mod names;
 mod own;
 mod situations;
 mod snapshots;
-pub(crate) mod state_machine;
-mod unjudged;
+pub(crate) mod summary;
 mod unlogged;
 mod weak;
 
@@ -24,12 +23,12 @@ pub(crate) use hints::{hint, on_controller};
 pub(crate) use names::NodeNames;
 pub(crate) use own::FREE;
 pub(crate) use situations::{
-    kinds_of_tests, routinely_skipped, situation_bits, situations, situations_of_proofs,
+    OPEN_CHANGE, counter_of, is_limit, kinds_of_tests, name_of, routinely_skipped, situation_bits,
+    situations, situations_of_proofs,
 };
-pub(crate) use unjudged::Unjudged;
 
-use crate::api::call::Call;
-use crate::progress::{Reason, Recovered};
+use crate::interface::call::Call;
+use crate::progress::{Reason, Recovered, Unjudged};
 use crate::world::setup::Part;
 use crate::world::{Effects, Simulator, World};
 use crate::{Answer, Id, Level, MessageName, Request, Step};

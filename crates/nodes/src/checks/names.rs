@@ -1,6 +1,6 @@
 //! The names of nodes, values and entries in evidence and notices.
 
-use crate::api::log_view::value_in;
+use crate::interface::log_view::value_in;
 use crate::world::setup::Setup;
 use crate::{Id, Value};
 use highwater_invariants::{Entry, KeyId, LeaderEpoch, Names, NodeId, Offset, PropertyId, ValueId};

@@ -1,7 +1,7 @@
 //! Snapshots and applied state, beside the committed history.
 
-use crate::api::log_view::value_in;
-use crate::checks::state_machine::{Applied, StateMachine};
+use crate::interface::log_view::value_in;
+use crate::interface::state_machine::{Applied, StateMachine};
 use crate::{Id, LogView};
 use highwater_base::debug_text::brief;
 use highwater_invariants::distributed::Snapshot;

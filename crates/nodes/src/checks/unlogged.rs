@@ -3,7 +3,7 @@
 
 use super::logs::Logs;
 use crate::Value;
-use crate::api::log_view::{entry, value_id, value_in};
+use crate::interface::log_view::{entry, value_id, value_in};
 use highwater_invariants::{Entry, Evidence, Fact, Findings, Offset, View};
 
 #[derive(Clone, Debug, Default)]

@@ -1,7 +1,7 @@
 //! `leader-writes` and `weak-reads`: what requests at weak levels promise.
 
-use crate::api::log_view::value_in;
 use crate::checks::logs::Logs;
+use crate::interface::log_view::value_in;
 use crate::{Answer, Id, Level, LogView, Request, Value};
 use highwater_engine::collections::Set;
 use highwater_engine::symmetry::digest;

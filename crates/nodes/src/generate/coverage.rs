@@ -2,8 +2,8 @@
 
 use super::features::{Family, Hits};
 use super::scenes::has_races;
-use crate::generate::shape::{mixed, words};
-use crate::generate::summary::{Facts, NodeSummary, Summaries};
+use crate::checks::summary::{Facts, NodeSummary, Summaries};
+use crate::interface::shape::{mixed, words};
 use crate::world::{Effects, InFlight, Simulator, World};
 use crate::{Answer, Id, Step};
 use highwater_base::panics::caught;

@@ -3,7 +3,7 @@
 //! A state has several features, such as one for each kind of message in flight. If all kinds together made one feature,
 //! nearly every state would have a new one.
 
-use crate::generate::shape::mixed;
+use crate::interface::shape::mixed;
 
 /// A kind of coverage feature.
 #[derive(Clone, Copy)]

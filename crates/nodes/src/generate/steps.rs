@@ -6,7 +6,7 @@
 
 use super::rng::{next_timer, vary, weighted};
 use super::{MIXES, Strategy};
-use crate::step::{self, KINDS};
+use crate::interface::step::{self, KINDS};
 use crate::world::{InFlight, Simulator, World};
 use crate::{Id, Step};
 use highwater_base::dice::Dice;

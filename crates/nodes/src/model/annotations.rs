@@ -1,6 +1,6 @@
 //! What pictures of nodes show besides events.
 
-use crate::checks::ghost::Ghost;
+use crate::api::ghost::Ghost;
 use crate::progress::report;
 use crate::world::setup::Setup;
 use crate::{Node, Nodes, Step, checks};

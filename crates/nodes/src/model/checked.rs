@@ -2,7 +2,7 @@
 
 use super::annotations::advice;
 use super::scope;
-use crate::checks::ghost::{Ghost, OwnGhost};
+use crate::api::ghost::{Ghost, OwnGhost};
 use crate::checks::{self, Checks, NodeNames};
 use crate::model::recovery::Checking;
 use crate::progress::{self, Executor};

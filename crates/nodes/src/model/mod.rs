@@ -8,11 +8,12 @@ mod picture;
 mod recovery;
 mod scope;
 mod shrinking;
+mod stress;
 
+use crate::claims::stress::{Revision, STRESS, Stress};
 use crate::generate::fuzz::StepBytes;
-use crate::progress::plan::{Revision, STRESS, Stress};
+use crate::interface::step::{self, KINDS};
 use crate::shrink::follow::follow;
-use crate::step::{self, KINDS};
 use crate::world::Effects;
 use crate::world::epochs::EpochAccess;
 use crate::{Cluster, Fault, MessageName, Node, Nodes, Step, any_network, generate};

@@ -1,8 +1,8 @@
 //! The options that all models of nodes have, and what they rule out.
 
-use crate::api::faults;
-use crate::progress::plan::STRESS;
-use crate::{Fault, Node, Nodes, Step, step};
+use crate::claims::stress::STRESS;
+use crate::interface::{faults, step};
+use crate::{Fault, Node, Nodes, Step};
 use highwater_engine::machine::Declared;
 use highwater_engine::model::{Class, Kind, Model, Parameter};
 use highwater_engine::system::seed_parameter;

@@ -1,6 +1,6 @@
 //! Pictures of a cluster: a lane for each node.
 
-use crate::api::log_view::value_in;
+use crate::interface::log_view::value_in;
 use crate::world::setup::{LogAccess, Setup};
 use crate::world::{Simulator, World};
 use crate::{Id, LogView};

@@ -1,9 +1,8 @@
 //! Plays a recovery under the checks.
 
-use crate::checks::Unjudged;
-use crate::checks::ghost::Ghost;
-use crate::progress::plan::Stress;
-use crate::progress::{self, Executor, Halt, Recovered};
+use crate::api::ghost::Ghost;
+use crate::claims::stress::Stress;
+use crate::progress::{self, Executor, Halt, Recovered, Unjudged};
 use crate::world::{Effects, World};
 use crate::{Cluster, Node, Nodes, Step};
 use highwater_engine::model::{Checked, LaterPhase, Outcome, Words};

@@ -3,8 +3,6 @@
 //!
 //! | module | its job |
 //! |-|-|
-//! | [`plan`] | names the stress of a run, and draws it |
-//! | [`effort`] | limits what the stresses may cost |
 //! | [`driver`] | takes all steps, and keeps the clock, the lasting faults and the log of requests |
 //! | [`scripts`] | play the usual recovery, load and failover |
 //! | [`case`] | plays a case of `responsive`, and observes the cluster |
@@ -17,14 +15,15 @@
 mod case;
 mod clients;
 mod driver;
-pub(crate) mod effort;
 mod judge;
-pub(crate) mod plan;
 pub(crate) mod report;
 mod scripts;
+mod unjudged;
+mod victims;
 
 pub(crate) use driver::{Executor, Halt, Timeout, stop_faults};
 pub(crate) use judge::{Bounds, Reason, Recovered, Stall, Verdict};
+pub(crate) use unjudged::Unjudged;
 
 use crate::world::Simulator;
 use driver::{Driver, Outage};

@@ -4,8 +4,9 @@
 //! renamed timer or message takes its place, or a few other steps make it possible. Which ones the new code needs is
 //! unknown, so each run guesses anew.
 
+use crate::interface::step;
 use crate::world::World;
-use crate::{Cluster, Id, Node, Nodes, Step, step};
+use crate::{Cluster, Id, Node, Nodes, Step};
 use highwater_base::debug_text::beginning_of;
 use highwater_base::dice::Dice;
 use highwater_base::panics::caught;

@@ -4,8 +4,9 @@
 //! this is a local search. It changes the run at random, and goes on with any result that fails alike and, once its
 //! needless steps are gone, is no longer.
 
+use crate::interface::step;
 use crate::world::{Simulator, World};
-use crate::{Id, Node, Nodes, Step, step};
+use crate::{Id, Node, Nodes, Step};
 use highwater_base::dice::Dice;
 use highwater_base::panics::caught;
 use highwater_engine::run::{Phase, Run};

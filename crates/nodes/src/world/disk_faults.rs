@@ -1,11 +1,12 @@
 //! Faults that harm a part of a disk, and nodes that stop themselves.
 
+use crate::interface::step;
 use crate::world::apply::{NOT_CLAIMED, Possible, require};
 use crate::world::disk::Loss;
 use crate::world::setup::Setup;
 use crate::world::storage::Damage;
 use crate::world::{Effects, Simulator, World, tell};
-use crate::{Fault, Id, Step, step};
+use crate::{Fault, Id, Step};
 use highwater_base::panics::caught;
 use highwater_engine::model::Kind;
 use highwater_engine::panel::Story;

@@ -4,6 +4,7 @@ mod apply;
 pub(crate) mod clients;
 mod clocks;
 mod context;
+pub(crate) mod declarations;
 pub(crate) mod disk;
 mod disk_faults;
 mod down_log;
@@ -38,7 +39,7 @@ pub(crate) use simulator::{Factories, Simulator};
 pub(crate) use timers::{Timer, Timers};
 pub(crate) use wire::{InFlight, Wire};
 
-use crate::step::OUTCOMES_MAX;
+use crate::interface::step::OUTCOMES_MAX;
 use crate::{Id, LogView, Step};
 use down_log::DownLog;
 use highwater_base::panics::caught;

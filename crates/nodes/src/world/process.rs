@@ -38,7 +38,7 @@ pub(crate) trait Process: Any + Debug + Send + Sync {
     /// [`Node::summary`](crate::Node::summary), if it is up.
     fn summary(&self) -> Option<String>;
 
-    /// The node's [shape](crate::generate::shape::shape), if it is plain data.
+    /// The node's [shape](crate::interface::shape::shape), if it is plain data.
     fn shape(&self) -> Option<u64> {
         None
     }

@@ -1,10 +1,10 @@
 //! The description of a cluster, without the types of its nodes. So the simulator is compiled once for all protocols.
 
-use crate::api::faults::Faults;
-use crate::api::log_view::{entry, value_in};
-use crate::checks::state_machine::StateMachine;
-use crate::progress::plan::{Revision, Stress};
-use crate::step::{self, OUTCOMES_MAX};
+use crate::claims::stress::{Revision, Stress};
+use crate::interface::faults::Faults;
+use crate::interface::log_view::{entry, value_in};
+use crate::interface::state_machine::StateMachine;
+use crate::interface::step::{self, OUTCOMES_MAX};
 use crate::world::epochs::EpochAccess;
 use crate::world::storage::Storage;
 use crate::{Action, Assignment, Fault, Id, Limit, LogView, MessageName, Step};
@@ -288,7 +288,7 @@ impl Setup {
         self.answers_every_request && self.controller.is_some()
     }
 
-    /// A finished hint, with its [calls](crate::api::call::Call) in the language of the nodes.
+    /// A finished hint, with its [calls](crate::interface::call::Call) in the language of the nodes.
     pub(crate) fn translated(&self, hint: String) -> String {
         self.declared.wording.iter().fold(hint, |text, (rust, own)| text.replace(rust, own))
     }

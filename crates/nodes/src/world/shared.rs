@@ -1,6 +1,6 @@
 //! The part of the state that belongs to no node.
 
-use crate::api::faults::{self, Attribute};
+use crate::interface::faults::{self, Attribute};
 use crate::world::clients::Clients;
 use crate::world::clocks::Clocks;
 use crate::world::services::Services;

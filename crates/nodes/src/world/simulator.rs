@@ -1,9 +1,10 @@
 //! Everything that stays the same during a run.
 
+use crate::interface::step;
 use crate::world::process::Process;
 use crate::world::setup::Setup;
 use crate::world::simulation::AnySimulation;
-use crate::{Action, Fault, Id, step};
+use crate::{Action, Fault, Id};
 use highwater_engine::model::Kind;
 use std::any::Any;
 

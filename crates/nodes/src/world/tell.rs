@@ -1,6 +1,6 @@
 //! Reports the events of each step, for pictures.
 
-use crate::api::log_view::value_in;
+use crate::interface::log_view::value_in;
 use crate::world::clocks::Clocks;
 use crate::world::input::Input;
 use crate::world::setup::Setup;

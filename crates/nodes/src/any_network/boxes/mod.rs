@@ -34,7 +34,7 @@ use super::space::Space;
 use super::stop::Stop;
 use super::subject::Subject;
 use super::table::Table;
-use crate::step;
+use crate::interface::step;
 use search::Suspect;
 
 const UNDECIDED: &str = "only the exact search can decide";

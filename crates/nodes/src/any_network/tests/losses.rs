@@ -147,7 +147,7 @@ fn breaks_its_word<N: LogNode>(Scenario { model, start, operations }: &Scenario<
     }
     let shows = |cluster: &Cluster<N>, value| {
         let mut entries = cluster.nodes().flat_map(|it| it.1.log().entries);
-        entries.any(|it| crate::api::log_view::value_in(it) == Some(value))
+        entries.any(|it| crate::interface::log_view::value_in(it) == Some(value))
     };
     for _ in 0..10 {
         for step in model.operations(&cluster).into_iter().collect::<Vec<_>>() {

@@ -9,12 +9,13 @@ pub(crate) use table::{
 };
 
 use crate::checks::logs::Logs;
-use crate::generate::summary::{NodeSummary, Summaries};
-use crate::progress::plan::{NodeFault, Stress, Workload};
+use crate::checks::summary::{NodeSummary, Summaries};
+use crate::claims::stress::{NodeFault, Stress, Workload};
+use crate::interface::step;
 use crate::progress::{Recovered, Verdict};
 use crate::world::setup::Setup;
 use crate::world::{Effects, Simulator, World};
-use crate::{Fault, Id, Step, step};
+use crate::{Fault, Id, Step};
 use commands::Commands;
 use highwater_engine::collections::Set;
 use highwater_engine::model::Operation;

@@ -2,9 +2,9 @@
 
 use super::commands;
 use crate::Fault;
-use crate::api::faults::Attribute;
+use crate::claims::effort::Effort;
+use crate::interface::faults::Attribute;
 use crate::progress::Reason;
-use crate::progress::effort::Effort;
 use crate::world::Simulator;
 use crate::world::setup::Part;
 use highwater_base::text::lasting;

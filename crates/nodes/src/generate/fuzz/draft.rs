@@ -3,7 +3,7 @@
 //! libFuzzer times only its target, and saves only the input of that. So a mutation writes each step into its draft
 //! before it runs it. If the draft stands still, it becomes the mutant, and the target meets the same step.
 
-use crate::process::STACK_BYTES;
+use crate::api::process::STACK_BYTES;
 use highwater_base::panics::caught;
 use highwater_base::parallel::lock;
 use highwater_engine::watch::watched;

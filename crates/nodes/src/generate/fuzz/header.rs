@@ -2,7 +2,7 @@
 //!
 //! It names parameters as a scenario file does, so an input keeps its meaning when a search learns to draw others.
 
-use crate::progress::plan::Stress;
+use crate::claims::stress::Stress;
 use crate::{Node, Nodes};
 use highwater_base::text::expected;
 use highwater_engine::model::{Fixed, Model, Parameter, Scope};

@@ -6,7 +6,7 @@
 mod draft;
 mod header;
 
-use crate::step::{self, OPTIONAL};
+use crate::interface::step::{self, OPTIONAL};
 use crate::world::{Effects, Simulator, World};
 use crate::{Node, Nodes, Step, generate};
 use draft::{Draft, Record, drafted};

@@ -5,10 +5,11 @@
 
 use super::races::TALK;
 use super::{Move, PROGRESS_MAX, Scenes};
+use crate::Id;
+use crate::checks::summary::Summaries;
 use crate::generate::rng::pick;
-use crate::generate::summary::Summaries;
+use crate::interface::step;
 use crate::world::World;
-use crate::{Id, step};
 use highwater_engine::collections::Set;
 use highwater_ticks::kernel::MessageId;
 

@@ -1,8 +1,9 @@
 //! Finds the steps by which a controller elects a certain node. Only the protocol knows what its timers and commands
 //! do, so they are tried on copies of the cluster.
 
+use crate::interface::step;
 use crate::world::{Effects, Simulator, World};
-use crate::{Assignment, Id, Step, step};
+use crate::{Assignment, Id, Step};
 use highwater_base::dice::Dice;
 use highwater_base::panics::caught;
 use std::borrow::Cow;

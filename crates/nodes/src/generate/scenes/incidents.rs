@@ -3,10 +3,11 @@
 
 use super::races::TALK;
 use super::{Move, Scenes};
+use crate::Id;
+use crate::checks::summary::Summaries;
 use crate::generate::rng::{pick, weighted};
-use crate::generate::summary::Summaries;
+use crate::interface::step;
 use crate::world::World;
-use crate::{Id, step};
 use highwater_engine::collections::Set;
 use highwater_invariants::NodeSet;
 use highwater_ticks::kernel::MessageId;

@@ -24,9 +24,10 @@ mod successions;
 pub(super) use style::{Plot, has_races};
 
 use super::Strategy;
-use crate::generate::summary::Summaries;
+use crate::checks::summary::Summaries;
+use crate::interface::step;
 use crate::world::{Simulator, World};
-use crate::{Action, Id, Request, Step, step};
+use crate::{Action, Id, Request, Step};
 use comebacks::Comeback;
 use handover::Handover;
 use highwater_base::dice::Dice;

@@ -1,10 +1,11 @@
 //! Turns the moves of a scene into steps.
 
 use super::{Move, PROGRESS_MAX, Plot, Scenes};
+use crate::checks::summary::Summaries;
 use crate::generate::rng::{next_timer, pick, vary, weighted};
-use crate::generate::summary::Summaries;
+use crate::interface::step;
 use crate::world::{InFlight, World};
-use crate::{Action, Id, Request, Step, step};
+use crate::{Action, Id, Request, Step};
 use highwater_engine::model::{Kind, Operation};
 use smallvec::SmallVec;
 

@@ -5,10 +5,11 @@
 
 use super::holds::{HoldCondition, Stream};
 use super::{Move, Scenes};
+use crate::Id;
+use crate::checks::summary::Summaries;
 use crate::generate::rng::{pick, weighted};
-use crate::generate::summary::Summaries;
+use crate::interface::step;
 use crate::world::{InFlight, World};
-use crate::{Id, step};
 use highwater_ticks::kernel::MessageId;
 
 /// Enough steps for the side to deliver its messages.

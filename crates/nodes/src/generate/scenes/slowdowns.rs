@@ -4,11 +4,12 @@
 use super::races::TALK;
 use super::stragglers::FLOW;
 use super::{Move, Plot, Scenes};
+use crate::checks::summary::Summaries;
 use crate::generate::rng::{next_timer, pick};
-use crate::generate::shape::mixed;
-use crate::generate::summary::Summaries;
+use crate::interface::shape::mixed;
+use crate::interface::step;
 use crate::world::World;
-use crate::{Id, Step, step};
+use crate::{Id, Step};
 use smallvec::SmallVec;
 
 /// Number of slowdowns in a run. More would leave few steps for its other scenes.

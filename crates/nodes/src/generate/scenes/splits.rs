@@ -2,10 +2,10 @@
 
 use super::{Move, PROGRESS_MAX, Scenes};
 use crate::Id;
-use crate::api::faults::Attribute;
+use crate::checks::summary::Summaries;
 use crate::generate::rng::{pick, weighted};
-use crate::generate::summary::Summaries;
-use crate::step;
+use crate::interface::faults::Attribute;
+use crate::interface::step;
 use crate::world::World;
 use highwater_engine::model::Kind;
 use highwater_ticks::kernel::MessageId;

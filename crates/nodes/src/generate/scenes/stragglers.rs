@@ -7,12 +7,13 @@
 //! A stale read needs a *forced election*: the others elect a leader and commit, and then the old leader gets a read.
 
 use super::{Move, Scenes};
-use crate::api::faults::Attribute;
+use crate::checks::summary::{NodeSummary, Summaries};
 use crate::generate::rng::{pick, weighted};
-use crate::generate::shape::mixed;
-use crate::generate::summary::{NodeSummary, Summaries};
+use crate::interface::faults::Attribute;
+use crate::interface::shape::mixed;
+use crate::interface::step;
 use crate::world::{InFlight, Wire, World};
-use crate::{Id, Step, step};
+use crate::{Id, Step};
 use highwater_engine::model::Kind;
 use highwater_ticks::kernel::MessageId;
 use smallvec::SmallVec;

@@ -2,9 +2,10 @@
 //! back on.
 
 use super::{Move, Scenes};
-use crate::generate::summary::{NodeSummary, Summaries};
+use crate::checks::summary::{NodeSummary, Summaries};
+use crate::interface::step;
 use crate::world::World;
-use crate::{Fault, Id, Step, step};
+use crate::{Fault, Id, Step};
 use highwater_base::dice::Dice;
 use highwater_ticks::kernel::MessageId;
 

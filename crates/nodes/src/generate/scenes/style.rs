@@ -2,7 +2,7 @@
 
 use crate::Fault;
 use crate::generate::steps::WEIGHT_MAX;
-use crate::step::{self, KINDS};
+use crate::interface::step::{self, KINDS};
 use crate::world::Simulator;
 use highwater_base::dice::Dice;
 use highwater_engine::model::Kind;

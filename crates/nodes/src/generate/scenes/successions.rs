@@ -6,10 +6,11 @@
 use super::handover::exclusion;
 use super::races::TALK;
 use super::{Move, PROGRESS_MAX, Scenes};
+use crate::Id;
+use crate::checks::summary::Summaries;
 use crate::generate::rng::pick;
-use crate::generate::summary::Summaries;
+use crate::interface::step;
 use crate::world::World;
-use crate::{Id, step};
 use highwater_invariants::LeaderEpoch;
 
 /// Number of scenes after which a succession is given up.

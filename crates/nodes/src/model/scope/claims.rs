@@ -2,7 +2,7 @@
 
 use super::{Risk, Topic, limits, undeclared};
 use crate::Fault;
-use crate::api::call::Call;
+use crate::interface::call::Call;
 use crate::world::Simulator;
 use crate::world::setup::Part;
 use highwater_engine::result::Gap;

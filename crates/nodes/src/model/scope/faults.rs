@@ -1,8 +1,8 @@
 //! The faults that runs have, and those that they could have.
 
 use super::{Risk, Topic, claims, limits, undeclared};
-use crate::api::call::Call;
-use crate::api::faults::{Attribute, Faults};
+use crate::interface::call::Call;
+use crate::interface::faults::{Attribute, Faults};
 use crate::world::setup::Setup;
 use crate::{Fault, Limit, Node, Nodes};
 use highwater_engine::result::{Cause, Gap};

@@ -1,8 +1,8 @@
 //! The limits within which the faults and the claims of a model are tested.
 
 use super::{Risk, Topic};
-use crate::api::faults::Attribute;
-use crate::progress::plan::Stress;
+use crate::claims::stress::Stress;
+use crate::interface::faults::Attribute;
 use crate::progress::report::remedy;
 use crate::progress::{Bounds, Timeout};
 use crate::world::setup::Part;

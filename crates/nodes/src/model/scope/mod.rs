@@ -6,7 +6,7 @@ mod limits;
 mod options;
 
 use crate::checks::{kinds_of_tests, left_out, routinely_skipped};
-use crate::progress::plan::STRESS;
+use crate::claims::stress::STRESS;
 use crate::world::setup::{Part, Setup};
 use crate::{Node, Nodes, any_network};
 use highwater_base::sort;

@@ -1,8 +1,8 @@
 //! The options that have one value in all runs, although the user has not asked for that.
 
 use super::Topic;
-use crate::api::call::Call;
 use crate::api::varying;
+use crate::interface::call::Call;
 use crate::{Node, Nodes};
 use highwater_base::account::first_few;
 use highwater_engine::model::{Model, Parameter};

@@ -4,11 +4,11 @@
 
 use super::liveness_test::{End, LivenessTest};
 use super::load::can_be_dense;
+use crate::claims::stress::{NodeFault, Workload};
 use crate::progress::Reason;
 use crate::progress::clients::TimedClients;
 use crate::progress::driver::slow_delay;
 use crate::progress::judge::{Delay, Failure, wait_beside_slow_follower};
-use crate::progress::plan::{NodeFault, Workload};
 
 /// Waits are measured for this number of round trips of the slow follower.
 const ROUND_TRIPS: u64 = 2;

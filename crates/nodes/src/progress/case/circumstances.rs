@@ -2,10 +2,10 @@
 
 use super::events::await_change;
 use crate::Id;
+use crate::claims::stress::NodeFault;
 use crate::progress::Halt;
 use crate::progress::driver::{Driver, Snapshot, impaired};
 use crate::progress::judge::{Candidate, Circumstances, Replicas, Voters, roles};
-use crate::progress::plan::NodeFault;
 use crate::progress::scripts::Recovery;
 use crate::world::setup::Part;
 use crate::world::{Simulator, World};

@@ -1,12 +1,12 @@
 //! The events of a case, before its clients come.
 
 use super::circumstances::is_whole;
-use super::victims::{can_spare, draw_link, draw_victim};
 use crate::Id;
+use crate::claims::stress::{Case, Event, NodeFault};
 use crate::progress::driver::{Driver, RequestKind, Snapshot};
 use crate::progress::judge::roles;
-use crate::progress::plan::{Case, Event, NodeFault};
 use crate::progress::scripts::Recovery;
+use crate::progress::victims::{can_spare, draw_link, draw_victim};
 use crate::progress::{Bounds, Halt, Reason, Verdict};
 use crate::world::{Simulator, World};
 use std::cmp::Reverse;

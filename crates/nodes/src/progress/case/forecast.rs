@@ -3,12 +3,12 @@
 use super::liveness_test::{End, LivenessTest};
 use super::sequential::ask_each_node;
 use crate::Id;
+use crate::claims::effort::Effort;
+use crate::claims::stress::Workload;
 use crate::progress::Stall;
 use crate::progress::clients::Streams;
 use crate::progress::driver::Snapshot;
-use crate::progress::effort::Effort;
 use crate::progress::judge::Failure;
-use crate::progress::plan::Workload;
 use crate::world::Simulator;
 use std::collections::BTreeSet;
 

@@ -3,8 +3,8 @@
 //! A protocol may replace a leader at a broken link, or keep it. So such a node counts as faulty, except while it leads.
 
 use crate::Id;
+use crate::claims::stress::NodeFault;
 use crate::progress::driver::Driver;
-use crate::progress::plan::NodeFault;
 use highwater_engine::collections::Set;
 
 #[derive(Clone, Copy, Default)]

@@ -2,9 +2,9 @@
 
 use super::gray::Duties;
 use super::{circumstances, forecast};
-use crate::api::log_view::final_members;
+use crate::claims::effort::Effort;
+use crate::interface::log_view::final_members;
 use crate::progress::driver::{Driver, RequestKind, Snapshot, Timeout};
-use crate::progress::effort::Effort;
 use crate::progress::judge::{
     self, Bounds, Circumstances, Failure, HealthyNodes, Observation, Quorum, Replicas, Role,
     Settling, given_up,

@@ -1,11 +1,11 @@
 //! Sustained clients, and the window in which they are judged.
 
 use super::liveness_test::{End, LivenessTest};
+use crate::claims::effort::{DENSE_TICKS_MAX, ROUNDS_MAX};
+use crate::claims::stress::Workload;
 use crate::progress::Reason;
 use crate::progress::clients::{Saturation, Streams, Thinning};
-use crate::progress::effort::{DENSE_TICKS_MAX, ROUNDS_MAX};
 use crate::progress::judge::{Failure, Window};
-use crate::progress::plan::Workload;
 
 /// If the timers are too long for a dense load, each attempt is dense for these ticks, so that requests overlap. It is
 /// thin from then on.

@@ -9,17 +9,15 @@ mod liveness_test;
 mod load;
 mod sequential;
 mod sustained;
-mod victims;
 
 pub(super) use events::await_change;
 pub(super) use forecast::tick_at_which_wait_ends;
-pub(super) use victims::draw_victim;
 
 use super::driver::{Driver, Outage};
 use super::judge::Wait;
 use super::scripts::Recovery;
 use super::{Halt, Reason, Stall, Verdict};
-use crate::progress::plan::{Case, Event, Workload};
+use crate::claims::stress::{Case, Event, Workload};
 use events::Prelude;
 use liveness_test::LivenessTest;
 

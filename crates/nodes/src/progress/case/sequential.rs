@@ -1,10 +1,10 @@
 //! A liveness test with at most one request at a time, so that no other request helps it along.
 
 use super::liveness_test::{End, LivenessTest, Played};
+use crate::claims::stress::Workload;
 use crate::progress::clients::{Client, kinds};
 use crate::progress::driver::{RequestKind, Sent};
 use crate::progress::judge::Failure;
-use crate::progress::plan::Workload;
 use std::mem::discriminant;
 
 pub(super) fn play(test: &mut LivenessTest<'_, '_>, workload: Workload) -> Played {

@@ -6,7 +6,7 @@
 use super::liveness_test::{End, LivenessTest, Played};
 use super::load::{Attempt, Load, can_be_dense};
 use super::{baseline, sequential};
-use crate::progress::plan::{Revision, Workload};
+use crate::claims::stress::{Revision, Workload};
 use crate::progress::{Bounds, Reason};
 
 pub(super) fn play(test: &mut LivenessTest<'_, '_>, workload: Workload) -> Played {

@@ -12,9 +12,10 @@ pub(super) use timed::TimedClients;
 
 use super::driver::RequestKind;
 use super::judge::{Attempts, HealthyNodes};
-use crate::progress::plan::Workload;
+use crate::claims::stress::Workload;
+use crate::interface::step;
 use crate::world::setup::Setup;
-use crate::{Id, Level, step};
+use crate::{Id, Level};
 use highwater_base::dice::Dice;
 use highwater_engine::collections::Set;
 

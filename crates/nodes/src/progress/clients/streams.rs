@@ -2,10 +2,10 @@
 
 use super::{Client, kinds};
 use crate::Id;
+use crate::claims::stress::Workload;
 use crate::progress::Halt;
 use crate::progress::driver::{Driver, RequestKind, Requests};
 use crate::progress::judge::{Attempts, HealthyNodes};
-use crate::progress::plan::Workload;
 
 /// Number of readers, and of writers, in [`Workload::Busy`].
 const BUSY_CLIENTS: usize = 3;

@@ -3,9 +3,9 @@
 //! Many stalls last only while each request restarts some timer. So a thin load comes before such a timer can fire, for
 //! as long as it can afford that.
 
+use crate::claims::effort::{DENSE_TICKS_MAX, Effort};
 use crate::progress::Halt;
 use crate::progress::driver::Driver;
-use crate::progress::effort::{DENSE_TICKS_MAX, Effort};
 
 #[derive(Default)]
 pub(in crate::progress) struct Thinning {

@@ -1,10 +1,10 @@
 //! Clients that never pause, and measure how long each success takes, with its retries.
 
 use super::{Client, kinds};
+use crate::claims::stress::Workload;
 use crate::progress::Halt;
 use crate::progress::driver::{Driver, RequestKind};
 use crate::progress::judge::HealthyNodes;
-use crate::progress::plan::Workload;
 
 /// One for each strong kind of requests.
 #[derive(Clone)]

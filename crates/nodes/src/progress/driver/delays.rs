@@ -1,7 +1,7 @@
 //! The time that each message takes. A link keeps the order of its messages.
 
 use crate::Id;
-use crate::progress::plan::{Latency, Spread};
+use crate::claims::stress::{Latency, Spread};
 use crate::world::InFlight;
 use highwater_base::dice::Dice;
 use highwater_engine::collections::Set;

@@ -26,7 +26,7 @@ pub(super) use snapshot::Snapshot;
 pub(crate) use time::Timeout;
 
 use super::judge::Quorum;
-use super::plan::{Latency, NodeFault};
+use crate::claims::stress::{Latency, NodeFault};
 use crate::world::{Effects, Simulator, World};
 use crate::{Id, Step};
 use budget::Budget;

@@ -1,7 +1,7 @@
 //! The faults that last.
 
 use crate::Id;
-use crate::progress::plan::NodeFault;
+use crate::claims::stress::NodeFault;
 use highwater_engine::collections::Set;
 use highwater_invariants::MAX_NODES;
 use std::fmt;

@@ -2,7 +2,7 @@
 
 use super::delays::{Schedule, slow_delay};
 use super::{Driver, Halt};
-use crate::progress::plan::Latency;
+use crate::claims::stress::Latency;
 use crate::world::setup::Setup;
 use crate::world::{InFlight, TICK, Timer, World};
 use crate::{Fault, Id, Step};

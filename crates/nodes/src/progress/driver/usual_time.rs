@@ -4,7 +4,7 @@
 //! needless election, and that can cure a stall.
 
 use super::{Driver, Halt};
-use crate::progress::plan::Revision;
+use crate::claims::stress::Revision;
 use crate::{Id, Step};
 use std::iter::once;
 

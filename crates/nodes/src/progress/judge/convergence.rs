@@ -1,7 +1,7 @@
 //! The goal of recovery: all nodes run, and have the committed entries.
 
-use crate::api::log_view::{final_members, value_in};
-use crate::api::members::Members;
+use crate::interface::log_view::{final_members, value_in};
+use crate::interface::members::Members;
 use crate::world::{Simulator, World};
 use crate::{Id, LogView};
 use highwater_engine::collections::Set;

@@ -1,6 +1,6 @@
 //! Which nodes a cluster can do without.
 
-use crate::api::members::Members;
+use crate::interface::members::Members;
 use crate::progress::driver::{Driver, impaired};
 use crate::world::setup::Part;
 use crate::{Id, Limit, LogView};

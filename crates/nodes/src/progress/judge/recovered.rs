@@ -1,8 +1,8 @@
 //! The result of recovery.
 
 use super::{Failure, Reason, Stall, Verdict};
+use crate::claims::stress::Stress;
 use crate::progress::driver::{Outage, Timeout};
-use crate::progress::plan::Stress;
 use crate::{Id, Request};
 use highwater_engine::collections::Set;
 

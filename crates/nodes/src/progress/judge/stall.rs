@@ -1,8 +1,8 @@
 //! The failures of what a model claims beyond the usual recovery, and who waits for whom in them.
 
 use super::{Bounds, Failure};
+use crate::claims::stress::{Latency, Workload};
 use crate::progress::driver::{Outage, slow_delay};
-use crate::progress::plan::{Latency, Workload};
 use crate::world::{Simulator, World};
 use crate::{Id, Request, Value};
 use highwater_base::text::counted;

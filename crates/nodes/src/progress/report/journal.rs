@@ -1,7 +1,7 @@
 //! The steps of a recovery, with what is cheap to note about each.
 
 use super::timeline::{Moment, Timeline};
-use crate::generate::summary::NodeSummary;
+use crate::checks::summary::NodeSummary;
 use crate::progress::driver::{Executor, Outage};
 use crate::world::setup::Setup;
 use crate::world::{Effects, Simulator, World};

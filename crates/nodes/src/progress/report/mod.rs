@@ -14,7 +14,7 @@ mod timeline;
 use super::case::tick_at_which_wait_ends;
 use super::driver::Driver;
 use crate::Step;
-use crate::api::call::Call;
+use crate::interface::call::Call;
 use crate::world::setup::Setup;
 use crate::world::{Effects, Simulator, World, tell};
 use effects::{Before, Description};

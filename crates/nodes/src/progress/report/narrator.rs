@@ -3,7 +3,7 @@
 use super::effects::{Description, names};
 use super::journal::Journal;
 use super::selection::{Period, Repeated};
-use crate::progress::plan::NodeFault;
+use crate::claims::stress::NodeFault;
 use crate::world::World;
 use crate::world::setup::Setup;
 use crate::{Id, Step};

@@ -1,7 +1,7 @@
 //! What to do about a load or a change of voters that was not tested.
 
-use crate::api::call::Call;
-use crate::progress::effort::DENSE_TICKS_MAX;
+use crate::claims::effort::DENSE_TICKS_MAX;
+use crate::interface::call::Call;
 use crate::progress::{Bounds, Timeout};
 use crate::world::setup::Setup;
 

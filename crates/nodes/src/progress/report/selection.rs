@@ -1,7 +1,7 @@
 //! Chooses the few steps of a failed recovery that a report shows.
 
 use super::journal::{Change, Entry, Journal};
-use crate::generate::summary::NodeSummary;
+use crate::checks::summary::NodeSummary;
 use crate::progress::Stall;
 use crate::{Id, Request, Step};
 use highwater_base::sort;

@@ -2,9 +2,9 @@
 
 use super::journal::Journal;
 use super::timeline::Role;
-use crate::api::log_view::value_in;
+use crate::claims::stress::NodeFault;
+use crate::interface::log_view::value_in;
 use crate::progress::driver::{RequestOutcome, Requests};
-use crate::progress::plan::NodeFault;
 use crate::{Id, Request};
 use highwater_base::sort;
 use highwater_base::text::counted;

@@ -1,7 +1,7 @@
 //! The roles, faults and lags of the nodes over the ticks of a recovery.
 
+use crate::claims::stress::NodeFault;
 use crate::progress::Outage;
-use crate::progress::plan::NodeFault;
 use crate::world::{Simulator, World};
 use crate::{Id, LogView};
 use highwater_engine::collections::Set;

@@ -6,13 +6,13 @@ mod usual;
 
 pub(super) use usual::Recovery;
 
-use super::case::draw_victim;
 use super::driver::Driver;
-use super::effort::DENSE_TICKS_MAX;
 use super::judge::Wait;
+use super::victims::draw_victim;
 use super::{Halt, Reason, Stall, Verdict};
+use crate::claims::effort::DENSE_TICKS_MAX;
+use crate::claims::stress::{NodeFault, Stress, Target};
 use crate::progress::judge::{given_up, roles};
-use crate::progress::plan::{NodeFault, Stress, Target};
 
 /// Number of times that a cluster may change by itself, as a late effect of its faults.
 const UNRESTS_MAX: u32 = 8;

@@ -3,12 +3,13 @@
 //! A model may claim more, which is tried first: that it serves while some nodes stay down, and that replicas catch up
 //! before any client comes.
 
+use crate::claims::stress::Stress;
+use crate::interface::step;
 use crate::progress::driver::{Driver, RequestKind, Timeout, impaired, kept_down};
 use crate::progress::judge::{Replicas, stuck};
-use crate::progress::plan::Stress;
 use crate::progress::{Halt, Stall};
 use crate::world::setup::{Part, RECOVERY_ROUNDS};
-use crate::{Answer, Id, step};
+use crate::{Answer, Id};
 use highwater_invariants::PropertyId;
 
 /// To look up a state costs as much as the steps of a tick.

@@ -1,7 +1,7 @@
 //! A controller's own description of its partition.
 
 use crate::Id;
-use crate::api::log_view::epoch_of;
+use crate::interface::log_view::epoch_of;
 use highwater_invariants::{LeaderEpoch, NodeId, NodeSet};
 
 /// What a controller has decided: the epoch, the leader and the ISR. A message of an earlier epoch must change none of

@@ -1,12 +1,9 @@
 //! The test of progress at the end of a run. It is a parameter, so scenarios keep it, and shrinking simplifies it.
 
 mod case;
-mod draw;
 mod fault;
-mod gray;
 mod latency;
 mod needs;
-mod parameter;
 mod revision;
 
 pub(crate) use case::{Case, Event, Workload};

@@ -1,10 +1,8 @@
 //! The table of the kinds of steps.
 
-use crate::Id;
-use crate::api::faults::Attribute;
-use crate::{Fault, Step};
-use highwater_engine::model::Operation;
-use highwater_engine::model::{Class, Kind};
+use crate::interface::faults::Attribute;
+use crate::{Fault, Id, Step};
+use highwater_engine::model::{Class, Kind, Operation};
 use std::ops::Range;
 
 pub(crate) const KINDS: usize = Step::NAMES.len();

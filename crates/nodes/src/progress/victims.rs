@@ -1,9 +1,9 @@
 //! Chooses the nodes that the faults of a case hit.
 
 use crate::Id;
+use crate::claims::stress::{Link, NodeFault, Target};
 use crate::progress::driver::Driver;
 use crate::progress::judge::Voters;
-use crate::progress::plan::{Link, NodeFault, Target};
 use highwater_engine::collections::Set;
 
 /// Whether one more node may fail.
@@ -15,11 +15,7 @@ pub(super) fn can_spare(driver: &mut Driver<'_>, node: Id) -> bool {
 }
 
 /// Draws a healthy node in this role, which the model can do without.
-pub(in crate::progress) fn draw_victim(
-    driver: &mut Driver<'_>,
-    target: Target,
-    fault: NodeFault,
-) -> Option<Id> {
+pub(super) fn draw_victim(driver: &mut Driver<'_>, target: Target, fault: NodeFault) -> Option<Id> {
     let simulator = driver.simulator;
     let mut all: Vec<_> = healthy_in_role(driver, target).into_iter().collect();
     all.retain(|&node| {

@@ -1,6 +1,6 @@
 //! Draws the cases of gray failures: a broken link or a hung disk that lasts.
 
-use crate::progress::plan::{Event, Link, NodeFault, Target};
+use crate::claims::stress::{Event, Link, NodeFault, Target};
 use crate::world::setup::Setup;
 use highwater_base::dice::Dice;
 

@@ -7,7 +7,7 @@ mod spelling;
 pub(crate) use kinds::*;
 pub use names::{MessageName, TimerName};
 
-use crate::api::faults::Attribute;
+use crate::interface::faults::Attribute;
 use crate::{Id, Level, Read, Request, Value};
 use highwater_engine::collections::Set;
 use highwater_engine::model::Operation;

@@ -1,6 +1,6 @@
 //! What the recovery of one run has not judged.
 
-use super::situations::{OPEN_CHANGE, counter_of, is_limit, name_of};
+use crate::checks::{OPEN_CHANGE, counter_of, is_limit, name_of};
 use crate::progress::report::remedy;
 use crate::progress::{Reason, Recovered, Timeout};
 use crate::world::setup::Setup;

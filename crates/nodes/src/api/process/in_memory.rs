@@ -93,7 +93,7 @@ impl<N: Plain> Process for InMemory<N> {
     }
 
     fn shape(&self) -> Option<u64> {
-        Some(crate::generate::shape::shape(&self.node))
+        Some(crate::interface::shape::shape(&self.node))
     }
 
     fn is_recovering(&self) -> bool {

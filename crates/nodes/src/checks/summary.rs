@@ -1,6 +1,6 @@
 //! Abstract states: a few facts about each node, whatever its name and the numbers of its epochs and offsets.
 
-use crate::generate::shape::mixed;
+use crate::interface::shape::mixed;
 use crate::world::{Service, Simulator, World};
 use crate::{Id, LogView};
 use highwater_engine::collections::Set;

@@ -1,13 +1,10 @@
 //! Connects nodes in another process to the simulator.
 
-use crate::api::faults::Attribute;
-use crate::checks::FREE;
-use crate::process::declarations::{Draw, Hosted};
-use crate::world::World;
+use crate::interface::faults::Attribute;
+use crate::world::declarations::{Draw, Hosted};
 use crate::world::setup::Role;
 use crate::{Fault, Io, Node, Nodes};
 use highwater_engine::model::{Parameter, Scope};
-use highwater_invariants::PropertyId;
 
 impl Hosted {
     /// Applies the description to a model that is otherwise complete.
@@ -41,18 +38,6 @@ impl Hosted {
             parameter.set(&mut model, value).map_err(|why| format!("{name}: {why}"))?;
         }
         Ok(model)
-    }
-
-    #[inline]
-    pub(crate) fn features_of<'w>(&self, world: &'w World, host_index: usize) -> &'w [u64] {
-        self.features
-            .and_then(|of| world.hosts[host_index].process.node().map(of))
-            .unwrap_or_default()
-    }
-
-    pub(crate) fn properties(&self) -> impl Iterator<Item = PropertyId> {
-        let numbered = (FREE..).zip(&self.invariants);
-        numbered.map(|(number, &(name, statement))| PropertyId::new(number, name, statement))
     }
 
     /// Reports that the node has checked one of [`Hosted::invariants`], and how it is violated, if it is.
@@ -95,7 +80,7 @@ impl Hosted {
     /// Whether this run ends with steady writes, or with a case of [`Nodes::responsive`].
     pub fn ends_under_load<N: Node>(io: &Io<'_, N>) -> bool {
         let stress = io.context.setup.stress;
-        stress == crate::progress::plan::Stress::Load || stress.case().is_some()
+        stress == crate::claims::stress::Stress::Load || stress.case().is_some()
     }
 
     /// Whether a report shows this step.

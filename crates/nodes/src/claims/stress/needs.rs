@@ -1,8 +1,8 @@
 //! The claims and faults that a stress needs.
 
 use crate::Fault;
-use crate::api::call::Call;
-use crate::progress::plan::{Case, Event, Link, NodeFault, Stress, Target, Workload};
+use crate::claims::stress::{Case, Event, Link, NodeFault, Stress, Target, Workload};
+use crate::interface::call::Call;
 use crate::world::setup::{Part, Setup};
 
 #[derive(Clone, Copy)]

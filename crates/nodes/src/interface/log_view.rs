@@ -1,7 +1,7 @@
 //! A node's own description of its log.
 
-use crate::api::members::Members;
-use crate::checks::state_machine::Applied;
+use crate::interface::members::Members;
+use crate::interface::state_machine::Applied;
 use crate::{Id, Value};
 use highwater_engine::collections::Set;
 use highwater_invariants::{

@@ -1,6 +1,6 @@
 //! The option `--stress`.
 
-use crate::progress::plan::{STRESS, Stress};
+use crate::claims::stress::{STRESS, Stress};
 use crate::world::setup::Setup;
 use crate::{Node, Nodes};
 use highwater_engine::model::{Parameter, Scope};

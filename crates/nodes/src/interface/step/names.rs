@@ -1,6 +1,6 @@
 //! Messages and timers as steps name them: by content, so that a name survives the removal of earlier steps.
 
-use crate::generate::shape::{kind_by_text, kind_by_variant};
+use crate::interface::shape::{kind_by_text, kind_by_variant};
 use highwater_base::debug_text::beginning_of;
 use highwater_engine::symmetry::digest;
 use highwater_invariants::Stamped;

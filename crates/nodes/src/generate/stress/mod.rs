@@ -1,10 +1,10 @@
 //! Draws the stress of each run of a search.
 
+mod gray;
+
 use crate::Fault;
-use crate::progress::effort::Effort;
-use crate::progress::plan::{
-    Case, Event, Latency, NodeFault, Spread, Stress, Target, Workload, gray,
-};
+use crate::claims::effort::Effort;
+use crate::claims::stress::{Case, Event, Latency, NodeFault, Spread, Stress, Target, Workload};
 use crate::world::setup::{Part, Setup};
 use highwater_base::dice::Dice;
 

@@ -1,0 +1,4 @@
+//! What a model claims, and the tests of those claims at the end of a run.
+
+pub(crate) mod effort;
+pub(crate) mod stress;
