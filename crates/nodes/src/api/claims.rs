@@ -1,8 +1,6 @@
 //! The claims of progress.
 
-use crate::claims::stress::{Stress, Workload};
 use crate::{Node, Nodes};
-use highwater_engine::vocabulary::Claim;
 
 impl<N: Node> Nodes<N> {
     /// Adds clients, and claims progress while enough nodes are healthy, whatever has happened before. After a time to
@@ -98,17 +96,5 @@ impl<N: Node> Nodes<N> {
     pub const fn failing_over(mut self) -> Self {
         self.setup.fails_over = true;
         self.with_clients()
-    }
-}
-
-impl Stress {
-    /// Whether runs that end with this stress can test a claim.
-    pub(crate) fn tests(self, claim: Claim) -> bool {
-        match claim {
-            Claim::Load => self == Self::Load,
-            Claim::Failover => matches!(self, Self::LeaderDies | Self::FollowerDies),
-            Claim::Responsive => self.case().is_some_and(|it| it.workload != Workload::NoClients),
-            Claim::EarlierRequests => self.case().is_some(),
-        }
     }
 }

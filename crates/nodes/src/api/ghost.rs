@@ -1,6 +1,7 @@
 //! What the checks of a run remember.
 
 use crate::checks::{self, Checks};
+use crate::progress::Unjudged;
 use crate::{Node, Nodes};
 use highwater_engine::property::{Listed, Property, PropertyGhost};
 
@@ -17,6 +18,8 @@ pub(crate) type OwnGhost<N> = PropertyGhost<Nodes<N>, Own>;
 /// Ghost state of all checks.
 pub struct Ghost<N: Node> {
     pub(crate) checks: Checks,
+    /// What its recovery has not judged.
+    pub(crate) unjudged: Unjudged,
     pub(crate) own: OwnGhost<N>,
 }
 
@@ -26,4 +29,4 @@ impl<N: Node> std::fmt::Debug for Ghost<N> {
     }
 }
 
-highwater_invariants::clone_in_place!(Ghost<N: Node>: copied {} cloned { checks, own });
+highwater_invariants::clone_in_place!(Ghost<N: Node>: copied {} cloned { checks, unjudged, own });

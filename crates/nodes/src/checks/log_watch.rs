@@ -9,12 +9,11 @@ use crate::checks::own::{
     APPLIED_STATE, ELECTABLE, LEADER_BEFORE_COMMIT, LEADER_WRITES, WEAK_READS,
 };
 use crate::checks::situations::Situations;
-use crate::checks::snapshots;
 use crate::checks::unlogged::Unlogged;
 use crate::checks::weak::WeakRequests;
+use crate::checks::{RecoveryEnd, snapshots};
 use crate::interface::call::Call;
 use crate::interface::log_view::{KEY, entry, epoch_of, value_id, value_in};
-use crate::progress::Recovered;
 use crate::world::setup::Part;
 use crate::world::{Effects, Simulator, World};
 use crate::{Answer, Id, LogView, MessageName, Request, Step, Value};
@@ -253,8 +252,8 @@ impl LogWatch {
         }
     }
 
-    pub(crate) fn end_recovery(&mut self, recovered: &Recovered, findings: &mut Findings) {
-        let Recovered { is_written, ticks, given_up, target, .. } = *recovered;
+    pub(crate) fn end_recovery(&mut self, end: &RecoveryEnd, findings: &mut Findings) {
+        let RecoveryEnd { is_written, ticks, given_up, target, .. } = *end;
         self.logs.target = target.unwrap_or(usize::MAX);
         for node in given_up {
             self.logs.exempt.insert(node.into());

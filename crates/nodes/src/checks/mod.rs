@@ -12,6 +12,8 @@ mod log_watch;
 mod logs;
 mod names;
 mod own;
+mod recovery;
+mod recovery_end;
 mod situations;
 mod snapshots;
 pub(crate) mod summary;
@@ -22,13 +24,12 @@ pub(crate) use applicable::{left_out, named, properties};
 pub(crate) use hints::{hint, on_controller};
 pub(crate) use names::NodeNames;
 pub(crate) use own::FREE;
+pub(crate) use recovery_end::RecoveryEnd;
 pub(crate) use situations::{
-    OPEN_CHANGE, counter_of, is_limit, kinds_of_tests, name_of, routinely_skipped, situation_bits,
-    situations, situations_of_proofs,
+    OPEN_CHANGE, Situation, Situations, counter_of, is_limit, kinds_of_tests, name_of,
+    routinely_skipped, situation_bits, situations, situations_of_proofs,
 };
 
-use crate::interface::call::Call;
-use crate::progress::{Reason, Recovered, Unjudged};
 use crate::world::setup::Part;
 use crate::world::{Effects, Simulator, World};
 use crate::{Answer, Id, Level, MessageName, Request, Step};
@@ -36,17 +37,15 @@ use commits::Commits;
 use common::{COMMON, RECOVERY};
 use highwater_engine::model::Words;
 use highwater_engine::panel::Notices;
-use highwater_engine::vocabulary::STORM;
 use highwater_invariants::distributed::acknowledged_on_no_node;
 use highwater_invariants::{
-    Event, Evidence, Findings, Ledger, Names, PropertyId, Renaming, Selection, Stamped, Violation,
+    Evidence, Findings, Ledger, Names, PropertyId, Renaming, Selection, Stamped, Violation,
     clone_in_place,
 };
 use highwater_ticks::losses;
 use linearizability::Linearizability;
 use log_watch::LogWatch;
 use own::{COMMITTED_VALUES, LINEARIZABLE};
-use situations::Situations;
 
 /// The kind of a violation that a program has found itself.
 pub(crate) const REPORTED: &str = "reported";
@@ -72,12 +71,11 @@ pub(crate) struct Checks {
     /// The selected invariants, without those that a program has reported as violated.
     selection: Selection,
     situations: Option<Box<Situations>>,
-    pub unjudged: Unjudged,
     /// Whether a fault has hit the controller. Only reports read it.
     pub has_hit_controller: bool,
 }
 
-clone_in_place!(Checks: copied {} cloned { log, clients, commits, checks_recovery, selection, situations, unjudged, has_hit_controller });
+clone_in_place!(Checks: copied {} cloned { log, clients, commits, checks_recovery, selection, situations, has_hit_controller });
 
 impl Checks {
     pub(crate) fn new(
@@ -97,7 +95,6 @@ impl Checks {
         let checks_recovery = selection.contains(RECOVERY);
         let situations = (simulator.counted_situations != 0)
             .then(|| Box::new(Situations::new(log.as_deref().map(LogWatch::logs))));
-        let unjudged = Unjudged::default();
         let mut checks = Self {
             log,
             clients,
@@ -105,7 +102,6 @@ impl Checks {
             checks_recovery,
             selection,
             situations,
-            unjudged,
             has_hit_controller: false,
         };
         checks.check_commits(simulator, findings);
@@ -251,99 +247,6 @@ impl Checks {
                 check(clients, LINEARIZABLE, findings, |it| it.commit(commit.value));
             }
         }
-    }
-
-    pub(crate) fn begin_recovery(&mut self, findings: &mut Findings) {
-        if let Some(situations) = &mut self.situations {
-            situations.is_over = true;
-        }
-        if let Some(log) = &mut self.log {
-            COMMON.check(findings, |findings| log.observe(Event::RecoveryStarted, findings));
-        }
-    }
-
-    pub(crate) fn report_storm(&self, words: String, findings: &mut Findings) {
-        if self.checks_recovery && findings.violations.iter().all(|it| it.property != RECOVERY) {
-            let evidence = Evidence::told(STORM, words);
-            findings.tested[RECOVERY.index()] += 1;
-            findings.violations.push(Violation { property: RECOVERY, evidence });
-        }
-    }
-
-    /// A recovery that ends at a limit has most likely stalled, so its search must not be clean.
-    pub(crate) fn give_up_recovery(&self, findings: &mut Findings) {
-        if self.checks_recovery {
-            findings.undecided = findings.undecided.with(RECOVERY);
-        }
-    }
-
-    pub(crate) fn end_recovery(&mut self, recovered: &Recovered, findings: &mut Findings) {
-        let Recovered { is_read, is_written, ticks, stuck, .. } = *recovered;
-        let stall = recovered.stall();
-        let is_exempt =
-            recovered.is_beyond_limits && self.log.as_ref().is_some_and(|log| log.has_reconfigured);
-        if let Some(situations) = &mut self.situations {
-            situations.end(recovered, is_exempt);
-            // A claim is a part of `recovery`.
-            if self.checks_recovery {
-                situations.note_verdict(recovered);
-            }
-        }
-        if self.checks_recovery {
-            self.unjudged = Unjudged::of(recovered);
-        }
-        if recovered.unjudged() == Some(Reason::SuspectedStall) {
-            self.give_up_recovery(findings);
-        }
-        let before = findings.violations.len();
-        let tested = findings.tested[RECOVERY.index()];
-        // It has recovered before its load, in the middle of which nothing has to be settled.
-        if recovered.unjudged() == Some(Reason::IdleTimer) {
-            findings.tested[RECOVERY.index()] += u64::from(self.checks_recovery);
-            return;
-        }
-        // A failed claim ends recovery early, so the last copy of an entry may still be in flight.
-        if let Some(log) = &mut self.log
-            && (stall.is_none() || is_exempt)
-        {
-            COMMON.check(findings, |findings| log.end_recovery(recovered, findings));
-        }
-        findings.tested[RECOVERY.index()] = tested + u64::from(self.checks_recovery && !is_exempt);
-        let violation = findings.violations[before..].iter().position(|it| it.property == RECOVERY);
-        if let Some(index) = violation.map(|index| before + index) {
-            // Too few intact voters excuse a stall, but no loss.
-            let has_lost = |log: &LogWatch| log.ledger().has_lost_an_entry(log.logs());
-            if is_exempt && !self.log.as_deref().is_some_and(has_lost) {
-                findings.violations.remove(index);
-            }
-            return;
-        }
-        let request =
-            if is_written { "read has been answered" } else { "write has been acknowledged" };
-        let (kind, words) = match stall {
-            _ if is_exempt || !self.checks_recovery => return,
-            Some(stall) => stall.evidence(ticks, request),
-            None if !is_written => {
-                ("no-write-accepted", format!("{ticks} ticks after faults stopped no {request}"))
-            }
-            None if !is_read => (
-                "no-read-answered",
-                format!(
-                    "{ticks} ticks after faults stopped no {request}; if the protocol has no reads, {}",
-                    Call::WITHOUT_READS
-                ),
-            ),
-            None if stuck.is_empty() => return,
-            None => (
-                "node-never-recovers",
-                format!(
-                    "{ticks} ticks after faults stopped, {stuck:?} is still recovering, or keeps stopping with an intact disk"
-                ),
-            ),
-        };
-        findings
-            .violations
-            .push(Violation { property: RECOVERY, evidence: Evidence::told(kind, words) });
     }
 
     /// Adds the ghost state to a fingerprint. The caller must have activated `renaming`.

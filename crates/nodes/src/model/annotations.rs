@@ -34,9 +34,9 @@ fn with_wrong_clocks<N: Node>(model: &Nodes<N>, steps: &[Step]) -> Vec<Nodes<N>>
     vec![with(0), with(1000)]
 }
 
-fn remarks<N: Node>(model: &Nodes<N>, Ghost { checks, .. }: &Ghost<N>) -> Remarks {
+fn remarks<N: Node>(model: &Nodes<N>, Ghost { checks, unjudged, .. }: &Ghost<N>) -> Remarks {
     let advice = checks::on_controller(&model.setup).filter(|_| checks.has_hit_controller);
-    Remarks { unjudged: checks.unjudged.gaps(&model.setup), advice }
+    Remarks { unjudged: unjudged.gaps(&model.setup), advice }
 }
 
 pub(super) fn advice<N: Node>(model: &Nodes<N>, evidence: &Evidence) -> Option<String> {

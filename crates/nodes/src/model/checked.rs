@@ -5,7 +5,7 @@ use super::scope;
 use crate::api::ghost::{Ghost, OwnGhost};
 use crate::checks::{self, Checks, NodeNames};
 use crate::model::recovery::Checking;
-use crate::progress::{self, Executor};
+use crate::progress::{self, Executor, Unjudged};
 use crate::world::{Effects, tell};
 use crate::{Cluster, Node, Nodes, Step};
 use highwater_engine::model::{Aftermath, Checked, LaterPhase, Model, Outcome, RunFacts, Words};
@@ -106,7 +106,11 @@ impl<N: Node> Checked for Nodes<N> {
         findings: &mut Findings,
     ) -> Ghost<N> {
         let checks = Checks::new(self.simulator(), &cluster.world, selection, findings);
-        Ghost { checks, own: OwnGhost::watch(self, cluster, selection, findings) }
+        Ghost {
+            checks,
+            unjudged: Unjudged::default(),
+            own: OwnGhost::watch(self, cluster, selection, findings),
+        }
     }
 
     fn apply_watched(

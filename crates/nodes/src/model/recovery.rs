@@ -2,11 +2,29 @@
 
 use crate::api::ghost::Ghost;
 use crate::claims::stress::Stress;
-use crate::progress::{self, Executor, Halt, Recovered, Unjudged};
+use crate::progress::{self, Executor, Halt, Unjudged};
 use crate::world::{Effects, World};
 use crate::{Cluster, Node, Nodes, Step};
 use highwater_engine::model::{Checked, LaterPhase, Outcome, Words};
 use highwater_invariants::Findings;
+
+/// A cluster, and a function that applies a step to it.
+impl<N: Node, F> Executor for (&mut Cluster<N>, F)
+where
+    F: FnMut(&mut Cluster<N>, &Step, &mut Effects) -> Outcome,
+{
+    fn world(&self) -> &World {
+        &self.0.world
+    }
+
+    fn world_mut(&mut self) -> &mut World {
+        &mut self.0.world
+    }
+
+    fn apply(&mut self, step: &Step, effects: &mut Effects) -> Outcome {
+        self.1(self.0, step, effects)
+    }
+}
 
 /// An [`Executor`] that checks each step of recovery.
 pub(crate) struct Checking<'p, 'l, N: Node> {
@@ -65,8 +83,8 @@ impl<'p, 'l, N: Node> Checking<'p, 'l, N> {
     pub(super) fn recover(mut self) -> Option<&'static str> {
         match progress::recover(self.model.simulator(), &mut self) {
             Ok(recovered) => {
-                self.note_remedies(&recovered);
-                self.ghost.checks.end_recovery(&recovered, self.findings);
+                self.note_unjudged(Unjudged::of(&recovered));
+                progress::conclude(&recovered, &mut self.ghost.checks, self.findings);
                 None
             }
             Err(halt) => {
@@ -81,11 +99,12 @@ impl<'p, 'l, N: Node> Checking<'p, 'l, N> {
         }
     }
 
-    fn note_remedies(&mut self, recovered: &Recovered) {
-        let setup = &self.model.setup;
-        let unjudged = Unjudged::of(recovered);
-        for (counter, remedy) in unjudged.remedies(setup) {
+    fn note_unjudged(&mut self, unjudged: Unjudged) {
+        for (counter, remedy) in unjudged.remedies(&self.model.setup) {
             self.phase.note_remedy(counter, remedy);
+        }
+        if self.ghost.checks.checks_recovery() {
+            self.ghost.unjudged = unjudged;
         }
     }
 }

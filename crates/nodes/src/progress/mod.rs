@@ -14,6 +14,7 @@
 
 mod case;
 mod clients;
+mod conclusion;
 mod driver;
 mod judge;
 pub(crate) mod report;
@@ -21,10 +22,12 @@ mod scripts;
 mod unjudged;
 mod victims;
 
+pub(crate) use conclusion::conclude;
 pub(crate) use driver::{Executor, Halt, Timeout, stop_faults};
-pub(crate) use judge::{Bounds, Reason, Recovered, Stall, Verdict};
+pub(crate) use judge::{Bounds, Recovered, Stall, Verdict};
 pub(crate) use unjudged::Unjudged;
 
+use crate::checks::RecoveryEnd;
 use crate::world::Simulator;
 use driver::{Driver, Outage};
 use judge::{changes_voters, given_up, stuck};
@@ -50,7 +53,7 @@ fn play(driver: &mut Driver<'_>) -> Result<Recovered, Halt> {
     };
     let service = driver.requests().service();
     let world = driver.world();
-    Ok(Recovered {
+    let end = RecoveryEnd {
         is_read: service.is_read,
         is_written: service.is_written,
         ticks: recovery.ticks,
@@ -60,6 +63,9 @@ fn play(driver: &mut Driver<'_>) -> Result<Recovered, Halt> {
         is_beyond_limits: !service.is_complete() && world.exceeds_limits(simulator),
         had_too_few_fit: recovery.had_too_few_fit,
         has_open_change: !matches!(verdict, Verdict::Violated(_)) && has_open_change(driver),
+    };
+    Ok(Recovered {
+        end,
         stress: simulator.stress,
         timeout: recovery.timeout,
         outage,

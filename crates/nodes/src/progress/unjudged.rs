@@ -1,8 +1,9 @@
 //! What the recovery of one run has not judged.
 
 use crate::checks::{OPEN_CHANGE, counter_of, is_limit, name_of};
+use crate::claims::Reason;
 use crate::progress::report::remedy;
-use crate::progress::{Reason, Recovered, Timeout};
+use crate::progress::{Recovered, Timeout};
 use crate::world::setup::Setup;
 use highwater_engine::result::{Cause, Gap};
 use highwater_engine::test_scope::counter_in_words;
@@ -17,8 +18,8 @@ pub(crate) struct Unjudged {
 
 impl Unjudged {
     pub(crate) const fn of(recovered: &Recovered) -> Self {
-        let Recovered { timeout, has_open_change, .. } = *recovered;
-        Self { reason: recovered.unjudged(), timeout, has_open_change }
+        let Recovered { timeout, end, .. } = *recovered;
+        Self { reason: recovered.unjudged(), timeout, has_open_change: end.has_open_change }
     }
 
     /// The counter, the cause and the remedy of each skipped check.

@@ -4,27 +4,25 @@ mod commands;
 mod table;
 
 pub(crate) use table::{
-    OPEN_CHANGE, SITUATIONS, counter_of, is_limit, kinds_of_tests, name_of, routinely_skipped,
-    situation_bits, situations, situations_of_proofs,
+    OPEN_CHANGE, SITUATIONS, Situation, counter_of, is_limit, kinds_of_tests, name_of,
+    routinely_skipped, situation_bits, situations, situations_of_proofs,
 };
 
+use crate::checks::RecoveryEnd;
 use crate::checks::logs::Logs;
 use crate::checks::summary::{NodeSummary, Summaries};
-use crate::claims::stress::{NodeFault, Stress, Workload};
 use crate::interface::step;
-use crate::progress::{Recovered, Verdict};
 use crate::world::setup::Setup;
 use crate::world::{Effects, Simulator, World};
 use crate::{Fault, Id, Step};
 use commands::Commands;
 use highwater_engine::collections::Set;
 use highwater_engine::model::Operation;
-use highwater_engine::vocabulary::Claim;
 use highwater_invariants::distributed::Sighting;
 use highwater_invariants::{LeaderEpoch, MAX_NODES, View};
 use highwater_ticks::kernel::MessageId;
 use std::mem::take;
-use table::{LATE_TRUNCATION, REPORTED_FAULTS, Situation};
+use table::{LATE_TRUNCATION, REPORTED_FAULTS};
 
 /// The situations that a run has reached. They are not part of a state's fingerprint.
 #[derive(Clone, Debug, Default)]
@@ -89,46 +87,17 @@ impl Situations {
     }
 
     #[inline]
-    fn reach(&mut self, situation: Situation, is_reached: bool) {
+    pub(crate) fn reach(&mut self, situation: Situation, is_reached: bool) {
         self.reached |= u64::from(is_reached) << situation as u32;
     }
 
     /// Notes what recovery has not judged.
-    pub(crate) fn end(&mut self, recovered: &Recovered, is_exempt: bool) {
+    pub(crate) fn end(&mut self, end: &RecoveryEnd, is_exempt: bool) {
         self.reach(Situation::BeyondLimits, is_exempt);
         self.reach(Situation::UnjudgedService, is_exempt);
-        self.reach(Situation::UnjudgedCatchUp, !recovered.given_up.is_empty());
-        self.reach(Situation::UnjudgedWhileDown, recovered.had_too_few_fit);
-        self.reach(Situation::OpenChange, recovered.has_open_change);
-    }
-
-    /// Counts a stress once: as a test of its claims, or under its reason.
-    pub(crate) fn note_verdict(&mut self, recovered: &Recovered) {
-        match (recovered.verdict, recovered.stress) {
-            (None | Some(Verdict::Violated(_)), _) | (_, Stress::None) => {}
-            (Some(Verdict::NotJudged(reason)), _) => self.reach(reason.into(), true),
-            (Some(Verdict::Held), stress) => {
-                self.reach(Situation::Load, stress.tests(Claim::Load));
-                self.reach(Situation::Failover, stress.tests(Claim::Failover));
-                self.reach(Situation::Responsive, stress.tests(Claim::Responsive));
-                self.reach(Situation::EarlierRequests, stress.tests(Claim::EarlierRequests));
-                if let Some(case) = stress.case().filter(|it| it.workload > Workload::Idle) {
-                    let writes = !case.workload.only_reads();
-                    self.reach(Situation::JudgedLoad, case.workload.is_load() && writes);
-                    let has_slow_node = recovered.outage.has_slow_node();
-                    self.reach(Situation::NotDelayed, has_slow_node && case.workload.is_load());
-                    self.reach(Situation::ServedWithLatency, case.latency().ticks > 1);
-                    self.reach(Situation::ServedInOutage, !recovered.outage.is_none());
-                    self.reach(Situation::ServedOneWay, !recovered.outage.one_way().is_empty());
-                    for (_, fault) in recovered.outage.each() {
-                        let is_link = matches!(fault, NodeFault::BrokenLink(..));
-                        self.reach(Situation::ServedDespiteLink, is_link);
-                        self.reach(Situation::ServedDespiteDeafness, fault.hears_no_replica());
-                        self.reach(Situation::ServedDespiteDisk, fault == NodeFault::HungDisk);
-                    }
-                }
-            }
-        }
+        self.reach(Situation::UnjudgedCatchUp, !end.given_up.is_empty());
+        self.reach(Situation::UnjudgedWhileDown, end.had_too_few_fit);
+        self.reach(Situation::OpenChange, end.has_open_change);
     }
 
     /// Notes the stale further epochs of a step's message.

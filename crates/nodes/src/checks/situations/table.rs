@@ -2,9 +2,9 @@
 
 use super::commands;
 use crate::Fault;
+use crate::claims::Reason;
 use crate::claims::effort::Effort;
 use crate::interface::faults::Attribute;
-use crate::progress::Reason;
 use crate::world::Simulator;
 use crate::world::setup::Part;
 use highwater_base::text::lasting;
@@ -20,7 +20,7 @@ use std::sync::{Mutex, PoisonError};
 macro_rules! situations {
     ($($situation:ident: $counter:expr, $applies:expr;)*) => {
         #[derive(Clone, Copy)]
-        pub(super) enum Situation {
+        pub(crate) enum Situation {
             $($situation),*
         }
 

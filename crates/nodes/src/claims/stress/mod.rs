@@ -11,6 +11,8 @@ pub(crate) use fault::{Link, NodeFault, Target};
 pub(crate) use latency::{Latency, Spread};
 pub(crate) use revision::Revision;
 
+use highwater_engine::vocabulary::Claim;
+
 /// The name of the parameter.
 pub(crate) const STRESS: &str = "stress";
 
@@ -48,6 +50,16 @@ impl Stress {
             Self::AnyCase => Some(Case::new([], Workload::SequentialWrites)),
             Self::Case(case) => Some(case),
             _ => None,
+        }
+    }
+
+    /// Whether runs that end with this stress can test a claim.
+    pub(crate) fn tests(self, claim: Claim) -> bool {
+        match claim {
+            Claim::Load => self == Self::Load,
+            Claim::Failover => matches!(self, Self::LeaderDies | Self::FollowerDies),
+            Claim::Responsive => self.case().is_some_and(|it| it.workload != Workload::NoClients),
+            Claim::EarlierRequests => self.case().is_some(),
         }
     }
 

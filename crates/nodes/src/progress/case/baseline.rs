@@ -4,8 +4,8 @@
 
 use super::liveness_test::{End, LivenessTest};
 use super::load::can_be_dense;
+use crate::claims::Reason;
 use crate::claims::stress::{NodeFault, Workload};
-use crate::progress::Reason;
 use crate::progress::clients::TimedClients;
 use crate::progress::driver::slow_delay;
 use crate::progress::judge::{Delay, Failure, wait_beside_slow_follower};

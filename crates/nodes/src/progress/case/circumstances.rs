@@ -1,11 +1,11 @@
 //! Observes what may exempt the healthy nodes. A decision that was under way at the last fault can still change that.
 
-use super::events::await_change;
+use super::changes::await_change;
 use crate::Id;
 use crate::claims::stress::NodeFault;
 use crate::progress::Halt;
 use crate::progress::driver::{Driver, Snapshot, impaired};
-use crate::progress::judge::{Candidate, Circumstances, Replicas, Voters, roles};
+use crate::progress::judge::{Candidate, Circumstances, Voters, roles};
 use crate::progress::scripts::Recovery;
 use crate::world::setup::Part;
 use crate::world::{Simulator, World};
@@ -37,15 +37,6 @@ pub(super) fn observe(
         damaged,
         absent: out | given_up,
     }
-}
-
-/// Whether all nodes are fit, one leads, and all replicas are in its ISR.
-pub(super) fn is_whole(driver: &Driver<'_>) -> bool {
-    let simulator = driver.simulator;
-    let world = driver.world();
-    let unfit = driver.outage().nodes() | world.shared.down | impaired(simulator, world);
-    let replicas = Replicas::of(simulator, world);
-    unfit.is_empty() && replicas.leader().is_some() && replicas.outside_isr().is_empty()
 }
 
 /// Whether no role would have changed without the fault.

@@ -1,18 +1,16 @@
 //! The events of a case, before its clients come.
 
-use super::circumstances::is_whole;
+use super::changes::await_change;
 use crate::Id;
+use crate::claims::Reason;
 use crate::claims::stress::{Case, Event, NodeFault};
-use crate::progress::driver::{Driver, RequestKind, Snapshot};
-use crate::progress::judge::roles;
+use crate::progress::driver::{Driver, RequestKind, Snapshot, impaired};
+use crate::progress::judge::{Replicas, roles};
 use crate::progress::scripts::Recovery;
 use crate::progress::victims::{can_spare, draw_link, draw_victim};
-use crate::progress::{Bounds, Halt, Reason, Verdict};
+use crate::progress::{Halt, Verdict};
 use crate::world::{Simulator, World};
 use std::cmp::Reverse;
-
-/// The longest wait for a change, in ticks in which some node acts.
-const BUSY_TICKS_MAX: u64 = 1024;
 
 pub(super) enum Prelude {
     Ready {
@@ -90,6 +88,15 @@ fn hit(driver: &mut Driver<'_>, node: Id, fault: NodeFault) -> Result<Option<Box
     Ok(whole)
 }
 
+/// Whether all nodes are fit, one leads, and all replicas are in its ISR.
+fn is_whole(driver: &Driver<'_>) -> bool {
+    let simulator = driver.simulator;
+    let world = driver.world();
+    let unfit = driver.outage().nodes() | world.shared.down | impaired(simulator, world);
+    let replicas = Replicas::of(simulator, world);
+    unfit.is_empty() && replicas.leader().is_some() && replicas.outside_isr().is_empty()
+}
+
 /// Lets the faults of the run last, as far as enough nodes are left, and ends the others. A node at a cut link is cut
 /// off, since only a model that survives gray failures must serve beside a broken link.
 fn keep_faults(driver: &mut Driver<'_>) -> Result<(), Halt> {
@@ -135,28 +142,4 @@ fn leader_with_epoch(simulator: Simulator<'_>, world: &World) -> Option<impl Par
         Some(assignment) => Some((assignment.leader?, assignment.epoch)),
         None => world.leader(simulator).map(|(leader, log)| (leader.into(), log.epoch)),
     }
-}
-
-/// Waits for three timeouts, or until `observe` shows something new. Returns whether it has.
-pub(in crate::progress) fn await_change<T: PartialEq>(
-    driver: &mut Driver<'_>,
-    has_jitter: bool,
-    observe: fn(Simulator<'_>, &World) -> Option<T>,
-) -> Result<bool, Halt> {
-    let before = observe(driver.simulator, driver.world());
-    let end = driver.now() + Bounds::window(driver.longest_timeout().ticks);
-    let mut busy_ticks = 0;
-    while driver.now() < end && busy_ticks < BUSY_TICKS_MAX {
-        let busy_steps = driver.busy_steps();
-        driver.advance(end - driver.now(), has_jitter)?;
-        if driver.busy_steps() == busy_steps {
-            continue;
-        }
-        busy_ticks += 1;
-        let now = observe(driver.simulator, driver.world());
-        if now.is_some() && now != before {
-            return Ok(true);
-        }
-    }
-    Ok(false)
 }

@@ -2,7 +2,6 @@
 
 use super::liveness_test::{End, LivenessTest};
 use super::sequential::ask_each_node;
-use crate::Id;
 use crate::claims::effort::Effort;
 use crate::claims::stress::Workload;
 use crate::progress::Stall;
@@ -10,38 +9,12 @@ use crate::progress::clients::Streams;
 use crate::progress::driver::Snapshot;
 use crate::progress::judge::Failure;
 use crate::world::Simulator;
-use std::collections::BTreeSet;
 
 /// Number of timeouts for which a report follows a wait.
 const TIMEOUTS_MAX: u64 = 256;
 
 /// The further time that a wait may take to end under load, in delays of a message.
 const MARGIN: u64 = 8;
-
-/// The ticks until the repair of some log advances, without clients. `None` if the replicas only repeat their messages.
-pub(super) fn ticks_until_repair_shows(test: &LivenessTest<'_, '_>) -> Option<u64> {
-    let began = test.healthy.now;
-    let forecast = test.fork().play(|copy| {
-        copy.history.settling.grant(Some(copy.healthy.bounds.settle_max));
-        let mut seen = BTreeSet::new();
-        let mut last_news = began;
-        while !copy.is_settled() && copy.healthy.now < last_news + copy.healthy.bounds.answer {
-            copy.tick()?;
-            if copy.history.settling.stalled() == 0 {
-                return Ok(Some(copy.healthy.now - began));
-            }
-            let wire = &copy.driver.world().shared.wire;
-            for message in wire.messages().filter(|it| ![it.from, it.to].contains(&Id::CONTROLLER))
-            {
-                if seen.insert((message.from, message.to, wire.content(message).digest(false))) {
-                    last_news = copy.healthy.now;
-                }
-            }
-        }
-        Ok(None)
-    });
-    forecast.flatten()
-}
 
 /// The tick in which a stall of `responsive` ends by itself, if it does. `end` is its last moment.
 pub(in crate::progress) fn tick_at_which_wait_ends(

@@ -1,19 +1,21 @@
 //! The time after the last fault: it lets ticks pass, and shows the healthy nodes to the judge.
 
+use super::circumstances;
 use super::gray::Duties;
-use super::{circumstances, forecast};
+use crate::claims::Reason;
 use crate::claims::effort::Effort;
 use crate::interface::log_view::final_members;
-use crate::progress::driver::{Driver, RequestKind, Snapshot, Timeout};
+use crate::progress::driver::{Driver, Quorum, RequestKind, Snapshot, Timeout};
 use crate::progress::judge::{
-    self, Bounds, Circumstances, Failure, HealthyNodes, Observation, Quorum, Replicas, Role,
-    Settling, given_up,
+    self, Bounds, Circumstances, Failure, HealthyNodes, Observation, Replicas, Role, Settling,
+    given_up,
 };
-use crate::progress::{Halt, Reason, Verdict};
+use crate::progress::{Halt, Verdict};
 use crate::world::Simulator;
 use crate::world::setup::Part;
 use crate::{Assignment, Id};
 use highwater_engine::collections::Set;
+use std::collections::BTreeSet;
 
 /// A node that has stopped itself is started again after this number of [rounds](LivenessTest::interval).
 const RESTART_ROUNDS: u64 = 8;
@@ -234,10 +236,37 @@ impl<'t, 'r> LivenessTest<'t, 'r> {
         self.observe();
         self.history.settling.pass(self.healthy.now - before, &self.healthy);
         if self.history.settling.needs_forecast(&self.healthy) {
-            let forecast = forecast::ticks_until_repair_shows(self);
+            let forecast = self.ticks_until_repair_shows();
             self.history.settling.grant(forecast);
         }
         Ok(())
+    }
+
+    /// The ticks until the repair of some log advances, without clients. `None` if the replicas only repeat their messages.
+    fn ticks_until_repair_shows(&self) -> Option<u64> {
+        let began = self.healthy.now;
+        let forecast = self.fork().play(|copy| {
+            copy.history.settling.grant(Some(copy.healthy.bounds.settle_max));
+            let mut seen = BTreeSet::new();
+            let mut last_news = began;
+            while !copy.is_settled() && copy.healthy.now < last_news + copy.healthy.bounds.answer {
+                copy.tick()?;
+                if copy.history.settling.stalled() == 0 {
+                    return Ok(Some(copy.healthy.now - began));
+                }
+                let wire = &copy.driver.world().shared.wire;
+                for message in
+                    wire.messages().filter(|it| ![it.from, it.to].contains(&Id::CONTROLLER))
+                {
+                    if seen.insert((message.from, message.to, wire.content(message).digest(false)))
+                    {
+                        last_news = copy.healthy.now;
+                    }
+                }
+            }
+            Ok(None)
+        });
+        forecast.flatten()
     }
 
     /// The reason why the test cannot go on, if there is one.

@@ -1,9 +1,9 @@
 //! Sustained clients, and the window in which they are judged.
 
 use super::liveness_test::{End, LivenessTest};
+use crate::claims::Reason;
 use crate::claims::effort::{DENSE_TICKS_MAX, ROUNDS_MAX};
 use crate::claims::stress::Workload;
-use crate::progress::Reason;
 use crate::progress::clients::{Saturation, Streams, Thinning};
 use crate::progress::judge::{Failure, Window};
 

@@ -1,6 +1,7 @@
 //! Plays a case of `responsive`: its last events, and then a [liveness test](liveness_test) with its clients.
 
 mod baseline;
+mod changes;
 mod circumstances;
 mod events;
 mod forecast;
@@ -10,13 +11,14 @@ mod load;
 mod sequential;
 mod sustained;
 
-pub(super) use events::await_change;
+pub(super) use changes::await_change;
 pub(super) use forecast::tick_at_which_wait_ends;
 
 use super::driver::{Driver, Outage};
 use super::judge::Wait;
 use super::scripts::Recovery;
-use super::{Halt, Reason, Stall, Verdict};
+use super::{Halt, Stall, Verdict};
+use crate::claims::Reason;
 use crate::claims::stress::{Case, Event, Workload};
 use events::Prelude;
 use liveness_test::LivenessTest;

@@ -6,8 +6,9 @@
 use super::liveness_test::{End, LivenessTest, Played};
 use super::load::{Attempt, Load, can_be_dense};
 use super::{baseline, sequential};
+use crate::claims::Reason;
 use crate::claims::stress::{Revision, Workload};
-use crate::progress::{Bounds, Reason};
+use crate::progress::Bounds;
 
 pub(super) fn play(test: &mut LivenessTest<'_, '_>, workload: Workload) -> Played {
     let load = &mut Load::new(workload);

@@ -1,9 +1,9 @@
 //! The state on which a recovery runs.
 
 use super::Outage;
+use crate::Step;
 use crate::world::setup::Setup;
 use crate::world::{Effects, World};
-use crate::{Cluster, Node, Step};
 use highwater_base::text::{counted, lasting};
 use highwater_engine::model::{Outcome, Words};
 
@@ -24,23 +24,6 @@ pub(crate) trait Executor {
 
     /// Takes the evidence of a storm, which ends the recovery like a limit.
     fn storm(&mut self, _evidence: String) {}
-}
-
-impl<N: Node, F> Executor for (&mut Cluster<N>, F)
-where
-    F: FnMut(&mut Cluster<N>, &Step, &mut Effects) -> Outcome,
-{
-    fn world(&self) -> &World {
-        &self.0.world
-    }
-
-    fn world_mut(&mut self) -> &mut World {
-        &mut self.0.world
-    }
-
-    fn apply(&mut self, step: &Step, effects: &mut Effects) -> Outcome {
-        self.1(self.0, step, effects)
-    }
 }
 
 /// Why a recovery has ended without a result.

@@ -21,7 +21,7 @@ pub(crate) use bounds::{Bounds, wait_beside_slow_follower};
 pub(super) use convergence::{Replicas, Role, changes_voters, given_up, roles, stuck};
 pub(crate) use failure::{Delay, Failure};
 pub(super) use healthy::{Attempts, HealthyNodes};
-pub(super) use quorum::{Quorum, Voters};
+pub(super) use quorum::Voters;
 pub(crate) use recovered::Recovered;
 pub(super) use settling::Settling;
 pub(crate) use stall::Stall;
@@ -29,6 +29,7 @@ pub(super) use stall::Wait;
 pub(super) use window::Window;
 
 use crate::Id;
+use crate::claims::Reason;
 use highwater_engine::collections::Set;
 
 /// The result of a stress. Only `Held` counts as a test of its claim.
@@ -50,44 +51,6 @@ impl Verdict<Failure> {
             _ => self,
         }
     }
-}
-
-/// Why a stress has shown less than the model claims. Of several reasons, the last in this list counts.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub(crate) enum Reason {
-    // The exemptions of a protocol.
-    /// The healthy nodes are too few, or none of them may lead.
-    TooFewHealthy,
-    /// One-way faults are claimed only of followers.
-    OneWayLeader,
-    /// So is slowness.
-    SlowLeader,
-    /// A damaged node may need an absent one for its repair.
-    Damaged,
-    /// A gray failure has not happened, because no node has that role and can be spared.
-    NoVictim,
-
-    // The limits of a case.
-    /// The recovery among its events has not ended.
-    NotRecovered,
-    /// The node with the hung disk has set no timer of 0 ticks.
-    IdleDisk,
-    /// Too many messages wait for a paused node.
-    Backlog,
-    /// The clients have paused for most of the time, because a replica trails.
-    Saturated,
-    /// Service was good, but the timeouts are too long for a dense load.
-    LongWindow,
-    /// A run beside a slow follower was too long, or its baseline run did not serve.
-    NotCompared,
-    /// Service fails, but the load has ended before the bounds. Such a run is undecided.
-    SuspectedStall,
-
-    // The limits of the scripts.
-    NotWhole,
-    TooFewLeft,
-    LongLoad,
-    IdleTimer,
 }
 
 /// How the clients of a case have fared.

@@ -1,25 +1,10 @@
 //! Which nodes a cluster can do without.
 
 use crate::interface::members::Members;
-use crate::progress::driver::{Driver, impaired};
+use crate::progress::driver::{Driver, Quorum, impaired};
 use crate::world::setup::Part;
 use crate::{Id, Limit, LogView};
 use highwater_engine::collections::Set;
-
-/// What a write needs, as the last leader has shown it.
-#[derive(Clone, Copy, Default)]
-pub(in crate::progress) struct Quorum {
-    /// Empty in a protocol of majorities.
-    pub isr: Set<Id>,
-    /// `None` for a majority.
-    size: Option<usize>,
-}
-
-impl Quorum {
-    pub(crate) fn of(leader: &LogView) -> Self {
-        Self { isr: leader.in_sync(), size: leader.quorum }
-    }
-}
 
 /// The sets of replicas of which a write needs a quorum each.
 pub(in crate::progress) struct Voters {

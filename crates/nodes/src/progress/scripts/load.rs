@@ -2,11 +2,12 @@
 
 use super::Recovery;
 use super::idle_timers::may_end_load;
+use crate::claims::Reason;
 use crate::claims::effort::{DENSE_TICKS_MAX, Effort};
 use crate::progress::clients::Thinning;
 use crate::progress::driver::{Driver, RequestKind, RequestOutcome};
 use crate::progress::judge::Wait;
-use crate::progress::{Bounds, Halt, Reason, Stall, Verdict};
+use crate::progress::{Bounds, Halt, Stall, Verdict};
 use crate::{Id, Value};
 use highwater_engine::collections::Set;
 
