@@ -8,7 +8,7 @@ use highwater::{nodes::*, prelude::*};
 use highwater_engine::explore::{Bounds, Exploration};
 use highwater_engine::model::starts_of;
 use highwater_engine::search::SequenceOptions;
-use highwater_nodes::Hosted;
+use highwater_nodes::{HintedCall as Call, Hosted};
 use highwater_render::trace_text;
 use highwater_tests::scope::{Method, topics};
 use serde_json::{Value as Json, json};
@@ -252,12 +252,12 @@ fn the_suggested_declaration_makes_a_correct_store_clean() {
 }
 
 #[test]
-fn a_host_can_replace_any_phrase_of_a_hint() {
+fn a_host_spells_the_calls_of_a_hint() {
     let (mut model, mut hosted) = (model(2, Quirk::HasAnUndeclaredProxy), Hosted::default());
     (hosted.roles, hosted.reports_state) = ([(Store::ACTIONS, Store::CHOOSES); 2], true);
-    hosted.wording = &[("LogView::none()", "nil"), ("declare `.except", "call `waive")];
+    hosted.wording = &[(Call::NO_LOG, "nil"), (Call::EXCEPT_CATCH_UP, "waive(catch-up)")];
     hosted.describe(&mut model);
-    assert_found(&model, "give it `nil`. If replicas need not catch up, call `waive(");
+    assert_found(&model, "give it `nil`. If replicas need not catch up, declare `waive(catch-up)`");
 }
 
 fn steps(steps: &[Json]) -> Vec<Step> {

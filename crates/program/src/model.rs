@@ -267,12 +267,12 @@ fn role(role: &Role) -> (&'static [Action], bool) {
 }
 
 /// Maps each Rust call that hints mention to its equivalent in the program's library, or in the protocol.
-fn wording(calls: &Calls) -> Vec<(&'static str, &'static str)> {
+fn wording(calls: &Calls) -> Vec<(Call, &'static str)> {
     let or = |call: Option<Text>, field| call.map_or(field, |it| it.0);
     let except =
         |name| lasting(or(calls.except, r#""except": {"NAME": reason}"#).replace("NAME", name));
     let [option_values, reliable_controller] = of_library(calls);
-    let all = [
+    vec![
         (Call::WITHOUT_READS, r#"add the claim "without-reads""#),
         (Call::SERVING_UNDER_LOAD, r#""serving-under-load""#),
         (Call::FAILING_OVER, r#""failing-over""#),
@@ -306,8 +306,7 @@ fn wording(calls: &Calls) -> Vec<(&'static str, &'static str)> {
         (Call::LONGEST_TIMEOUT, "longest_timeout"),
         (Call::RESPONSIVE_WITHIN, "responsive_within"),
         (Call::EXCEPT_FOLLOWER_HW, except("follower-hw")),
-    ];
-    all.map(|(call, own)| (call.0, own)).into()
+    ]
 }
 
 /// How the program's library declares the values of an option, if that is known, and a reliable controller. Our

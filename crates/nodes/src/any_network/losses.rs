@@ -10,8 +10,9 @@ use super::table::{Table, with_watchdog};
 use super::visited::State;
 use crate::Step;
 use crate::checks::{Checks, Missing};
+use crate::claims::Spec;
 use crate::progress::{self, Executor};
-use crate::world::{Effects, Simulator, World};
+use crate::world::{Effects, World};
 use foldhash::HashSet;
 use highwater_base::panics::caught;
 use highwater_engine::model::Outcome;
@@ -73,13 +74,12 @@ fn try_recovery(
     (monitor, nodes): (MonitorId, PerHost<NodeStateId>),
 ) -> Result<bool, Stop> {
     monitors.restore(table, monitor, &nodes);
-    let simulator = table.simulator;
+    let spec = table.spec();
     let checks = monitors.subject.checks().clone();
-    let mut trial = Trial { simulator, world: monitors.subject.world(), checks, steps: 0 };
+    let mut trial = Trial { spec, world: monitors.subject.world(), checks, steps: 0 };
     // The replay reports a panic.
     let _ = caught(|| {
-        progress::stop_faults(simulator, &mut trial)
-            .and_then(|()| progress::recover(simulator, &mut trial))
+        progress::stop_faults(spec, &mut trial).and_then(|()| progress::recover(spec, &mut trial))
     });
     table.meter.spend(trial.steps * Meter::REAL_STEP)?;
     Ok(trial.checks.missing().is_none())
@@ -87,7 +87,7 @@ fn try_recovery(
 
 /// A recovery that ends once no entry is missing. Its steps may be beyond the bounds, so other findings do not count.
 struct Trial<'t> {
-    simulator: Simulator<'t>,
+    spec: Spec<'t>,
     world: &'t mut World,
     checks: Checks,
     steps: u64,
@@ -104,9 +104,10 @@ impl Executor for Trial<'_> {
 
     fn apply(&mut self, step: &Step, effects: &mut Effects) -> Outcome {
         self.steps += 1;
-        let outcome = with_watchdog(step, || self.world.apply(self.simulator, step, effects, None));
+        let outcome =
+            with_watchdog(step, || self.world.apply(self.spec.simulator, step, effects, None));
         if !outcome.is_refused() {
-            self.checks.check(self.simulator, self.world, step, effects, &mut Findings::default());
+            self.checks.check(self.spec, self.world, step, effects, &mut Findings::default());
         }
         if self.checks.missing().is_some() {
             outcome

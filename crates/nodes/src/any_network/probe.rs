@@ -115,7 +115,7 @@ impl<'p> Probe<'p> {
         scope: Scope,
     ) -> Self {
         let mut table =
-            Table::new(source.simulator, source.budget, meter, false, source.world.clone());
+            Table::new(source.spec(), source.budget, meter, false, source.world.clone());
         let mut nodes = PerHost::default();
         let mut messages = Interned::default();
         for &state in states {

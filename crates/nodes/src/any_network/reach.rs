@@ -25,7 +25,7 @@ pub(super) fn situations(search: &mut Search<'_>, mut confirmed: u128) -> Result
 
 /// A bit for each situation that a proof reports.
 pub(super) fn reported(space: &Space<'_>) -> u128 {
-    situations_of_proofs(space.table.simulator).iter().map(|it| 1 << it.0).sum()
+    situations_of_proofs(space.table.spec()).iter().map(|it| 1 << it.0).sum()
 }
 
 /// The situations of a real run that ends with a step from a visited state.

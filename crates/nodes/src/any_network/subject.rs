@@ -2,7 +2,8 @@
 
 use crate::api::ghost::{Ghost, OwnGhost};
 use crate::checks::Checks;
-use crate::world::{Effects, Simulator, World};
+use crate::claims::Spec;
+use crate::world::{Effects, World};
 use crate::{Cluster, Node, Nodes, Step};
 use highwater_engine::model::{Checked, Outcome, Words};
 use highwater_invariants::{Findings, PropertyId, Selection};
@@ -13,7 +14,7 @@ use std::hash::Hash;
 pub(super) trait ErasedModel: Send + Sync {
     fn boxed(&self) -> Box<dyn ErasedModel>;
 
-    fn simulator(&self) -> Simulator<'_>;
+    fn spec(&self) -> Spec<'_>;
 
     fn subject(&self, selection: Selection) -> Box<dyn Subject + '_>;
 
@@ -25,8 +26,8 @@ impl<N: Node> ErasedModel for Nodes<N> {
         Box::new(self.clone())
     }
 
-    fn simulator(&self) -> Simulator<'_> {
-        self.simulator()
+    fn spec(&self) -> Spec<'_> {
+        self.spec()
     }
 
     fn subject(&self, selection: Selection) -> Box<dyn Subject + '_> {

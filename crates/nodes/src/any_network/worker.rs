@@ -91,8 +91,7 @@ impl Worker {
 impl Job {
     fn explore(&self, tracked: &mut Tracked, proceed: Proceed<'_>) -> Option<Verdict> {
         let mut subject = self.code.subject(self.selection);
-        let mut space =
-            Space::new(self.code.simulator(), &mut *subject, &self.budget, proceed).ok()?;
+        let mut space = Space::new(self.code.spec(), &mut *subject, &self.budget, proceed).ok()?;
         let result = boxes::prove(&mut space, tracked).map(|it| it.1);
         space.table.meter.check().ok()?;
         match &result {

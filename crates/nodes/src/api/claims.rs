@@ -8,7 +8,7 @@ impl<N: Node> Nodes<N> {
     /// stay in the ISR and learn the HW. See `docs/reference/progress.md`.
     #[must_use]
     pub const fn responsive(mut self) -> Self {
-        self.setup.is_responsive = true;
+        self.claims.is_responsive = true;
         self.with_clients()
     }
 
@@ -16,14 +16,14 @@ impl<N: Node> Nodes<N> {
     /// controller, it answers even while too few replicas are healthy.
     #[must_use]
     pub const fn answering_every_request(mut self) -> Self {
-        self.setup.answers_every_request = true;
+        self.claims.answers_every_request = true;
         self.responsive()
     }
 
     /// Claims [`Nodes::responsive`], also while a follower can only send, or only receive.
     #[must_use]
     pub const fn surviving_one_way_faults(mut self) -> Self {
-        self.setup.survives_one_way_faults = true;
+        self.claims.survives_one_way_faults = true;
         self.responsive()
     }
 
@@ -36,7 +36,7 @@ impl<N: Node> Nodes<N> {
     #[track_caller]
     pub fn surviving_slow_followers(mut self) -> Self {
         assert!(self.factories.simulation.is_none(), "a simulation delays its messages itself");
-        self.setup.survives_slow_followers = true;
+        self.claims.survives_slow_followers = true;
         self.responsive()
     }
 
@@ -50,7 +50,7 @@ impl<N: Node> Nodes<N> {
     /// [`Nodes::except`] gives up one part: `broken-links`, `deaf-leaders` or `hung-disks`.
     #[must_use]
     pub const fn surviving_gray_failures(mut self) -> Self {
-        self.setup.survives_gray_failures = true;
+        self.claims.survives_gray_failures = true;
         self.responsive()
     }
 
@@ -63,14 +63,14 @@ impl<N: Node> Nodes<N> {
     pub fn with_latency(mut self, ticks: u16) -> Self {
         assert!(ticks > 0, "a message takes at least one tick");
         assert!(self.factories.simulation.is_none(), "a simulation delays its messages itself");
-        self.setup.latency = Some(ticks);
+        self.claims.latency = Some(ticks);
         self.responsive()
     }
 
     /// Claims [`Nodes::responsive`] with these bounds in ticks, instead of those that follow from the timers.
     #[must_use]
     pub const fn responsive_within(mut self, settle: u32, answer: u32) -> Self {
-        self.setup.response_bounds = Some([settle, answer]);
+        self.claims.response_bounds = Some([settle, answer]);
         self.responsive()
     }
 
@@ -78,7 +78,7 @@ impl<N: Node> Nodes<N> {
     /// if your code counts a timeout in short timers or measures it by a clock, or if the longest timer is an idle one.
     #[must_use]
     pub const fn with_longest_timeout(mut self, ticks: u32) -> Self {
-        self.setup.longest_timeout = Some(ticks);
+        self.claims.longest_timeout = Some(ticks);
         self
     }
 
@@ -86,7 +86,7 @@ impl<N: Node> Nodes<N> {
     /// each write succeeds, and nobody leaves the ISR. A search tests that after the recovery of some runs.
     #[must_use]
     pub const fn serving_under_load(mut self) -> Self {
-        self.setup.serves_under_load = true;
+        self.claims.serves_under_load = true;
         self.with_clients()
     }
 
@@ -94,7 +94,7 @@ impl<N: Node> Nodes<N> {
     /// enough nodes are left. A search tests that after the recovery of some runs.
     #[must_use]
     pub const fn failing_over(mut self) -> Self {
-        self.setup.fails_over = true;
+        self.claims.fails_over = true;
         self.with_clients()
     }
 }

@@ -41,7 +41,7 @@ impl<N: Node> Nodes<N> {
     /// The model as it is declared, but with this number of nodes.
     pub(crate) fn at_defaults(&self) -> Self {
         let setup = Setup {
-            faults: self.setup.declared_faults,
+            faults: self.claims.declared_faults,
             copies: COPIES,
             seed: 0,
             ..self.setup.clone()

@@ -1,9 +1,9 @@
 //! The further epochs of a protocol with a controller.
 
+use crate::claims::epochs::EpochAccess;
 use crate::interface::log_view::epoch_of;
-use crate::world::epochs::EpochAccess;
 use crate::{Assigning, Assignment, Id, LogNode, Node, Nodes};
-use highwater_invariants::distributed;
+use highwater_invariants::distributed::{self, Decision, Known};
 
 /// The epochs beside the leader epoch that a message carries, or that a node knows.
 ///
@@ -97,8 +97,27 @@ impl<N: Node> Nodes<N> {
         C: Assigning + Fencing,
     {
         assert!(self.setup.controller.is_some(), "call `with_controller` before `with_fencing`");
-        self.setup.fencing = Some(&const { EpochAccess::of::<N, C>() });
-        self.setup.declares_fencing = self.setup.fencing;
+        self.claims.fencing = Some(&const { EpochAccess::of::<N, C>() });
+        self.claims.declares_fencing = self.claims.fencing;
         self.with_assignment::<C>()
+    }
+}
+
+impl EpochAccess {
+    const fn of<N: Fencing, C: Assigning + Fencing>() -> Self {
+        fn known(node: &impl Fencing, assignment: Option<Assignment>) -> Known {
+            let decision = assignment.map(|it| Decision(it.epoch, it.leader, it.isr));
+            Known { epochs: node.known_epochs().0, decision }
+        }
+        Self {
+            known: [
+                |node| node.downcast_ref::<N>().map(|it| known(it, it.metadata())),
+                |node| node.downcast_ref::<C>().map(|it| known(it, Some(it.assignment()))),
+            ],
+            carried: [
+                |from, message| Some(N::epochs_of(from, message.get()?).0),
+                |from, message| Some(C::epochs_of(from, message.get()?).0),
+            ],
+        }
     }
 }

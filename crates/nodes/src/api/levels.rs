@@ -34,7 +34,7 @@ impl<N: LogNode> Nodes<N> {
             self.setup.weak.has_reads(),
             "call `with_reads_at` before `reading_only_committed`"
         );
-        self.setup.weak.reads_committed = true;
+        self.claims.reads_committed = true;
         self
     }
 }

@@ -10,5 +10,6 @@ mod levels;
 pub(crate) mod node;
 pub(crate) mod nodes;
 pub(crate) mod process;
+mod search_space;
 pub(crate) mod simulation;
 pub(crate) mod varying;

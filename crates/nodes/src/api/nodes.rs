@@ -3,17 +3,19 @@
 use crate::api::configurations::Configuration;
 use crate::api::process::in_memory::{InMemory, Plain};
 use crate::api::process::replayed::Replayed;
+use crate::api::search_space::SearchSpace;
 use crate::api::varying::Values;
-use crate::claims::stress::{Revision, Stress};
+use crate::claims::stress::Stress;
+use crate::claims::{Claims, Part, Spec};
 use crate::interface::call::Call;
 use crate::interface::faults::{Attribute, Faults};
-use crate::world::setup::{COPIES, LogAccess, Part, RECOVERY_TICKS, Role, Setup, Weak};
+use crate::world::setup::{COPIES, LogAccess, Role, Setup, Weak};
 use crate::world::storage::{DamageFunction, Storage};
 use crate::world::{Factories, Process, Simulator};
 use crate::{Assigning, Electing, Fault, Limit, LogNode, Node, Value, checks};
 use highwater_engine::machine::Declared;
 use highwater_engine::model::Fixed;
-use highwater_invariants::MAX_NODES;
+use highwater_invariants::{MAX_NODES, PropertyId};
 use std::fmt;
 use std::sync::Arc;
 
@@ -36,6 +38,8 @@ pub struct Nodes<N: Node> {
     /// The configuration before any option or file has changed it.
     pub(crate) declared_config: Arc<N::Config>,
     pub(crate) setup: Setup,
+    pub(crate) claims: Claims,
+    pub(crate) search: SearchSpace,
     pub(crate) factories: Factories,
     pub(crate) configurations: &'static [Configuration<N>],
     pub(crate) values: Arc<Values>,
@@ -49,6 +53,8 @@ impl<N: Node> Clone for Nodes<N> {
             config: self.config.clone(),
             declared_config: self.declared_config.clone(),
             setup: self.setup.clone(),
+            claims: self.claims.clone(),
+            search: self.search.clone(),
             values: self.values.clone(),
             fixed: self.fixed.clone(),
             ..*self
@@ -114,60 +120,35 @@ impl<N: Node> Nodes<N> {
             replica,
             controller: None,
             faults: Faults::usual(),
-            declared_faults: Faults::usual(),
-            states_controller_fault: false,
-            is_built_in: false,
             copies: COPIES,
             has_writes: false,
             has_reads: false,
-            is_linearizable: false,
             weak: Weak::default(),
-            recovery_ticks: RECOVERY_TICKS,
-            longest_timeout: None,
-            recovery_steps: 4_000_000,
             recovery_messages: 512,
-            skips_idle_timers: false,
-            revision: Revision::default(),
             log: None,
-            state_machine: None,
             storage: Storage::default(),
             clock_drift: |config| N::clock_drift(config.downcast_ref::<Arc<_>>()?),
             clock_factor: 1,
             most_lossy: |config| N::most_lossy(config.downcast_ref::<Arc<_>>()?),
             message_summary: |message| N::message_summary(message.get()?),
-            excepted: Vec::new(),
-            excepted_parts: Default::default(),
             electable: None,
             assignment: None,
-            fencing: None,
-            declares_fencing: None,
-            refuses_below_minimum: false,
-            serves_without: Limit::AtMost(0),
-            catches_up_when_idle: false,
-            serves_under_load: false,
-            fails_over: false,
-            is_responsive: false,
-            answers_every_request: false,
-            survives_one_way_faults: false,
-            survives_slow_followers: false,
-            survives_gray_failures: false,
-            latency: None,
-            response_bounds: None,
-            sends_snapshots: false,
-            is_proved_nightly: false,
-            fuzzes_parameters: false,
-            stress: Stress::None,
-            counted_situations: 0,
-            renames_nodes: false,
+            compares_values: false,
+            ends_under_load: false,
             renamed_values: 0,
             offered: u32::MAX,
-            fewest: None,
             seed: 0,
-            seeds: if replica.is_replayed { u32::MAX } else { 0 },
             counts_restarts: N::counts_restarts(),
-            lengths: N::LENGTHS,
             is_hosted: false,
             declared: &crate::world::declarations::NOT_HOSTED,
+        };
+        let search = SearchSpace {
+            fewest: None,
+            seeds: if replica.is_replayed { u32::MAX } else { 0 },
+            lengths: N::LENGTHS,
+            fuzzes_parameters: false,
+            renames_nodes: false,
+            is_proved_nightly: false,
         };
         let factories = Factories { replica: process, controller: None, simulation: None };
         let config = Arc::new(config);
@@ -175,6 +156,8 @@ impl<N: Node> Nodes<N> {
             declared_config: config.clone(),
             config,
             setup,
+            claims: Claims::default(),
+            search,
             factories,
             configurations: &[],
             values: Arc::default(),
@@ -193,7 +176,7 @@ impl<N: Node> Nodes<N> {
     /// sizes too. `--nodes` fixes the size.
     #[must_use]
     pub fn with_sizes_from(mut self, fewest: usize) -> Self {
-        self.setup.fewest = Some(fewest.max(1));
+        self.search.fewest = Some(fewest.max(1));
         self
     }
 
@@ -264,7 +247,7 @@ impl<N: Node> Nodes<N> {
     where
         N: LogNode,
     {
-        self.setup.refuses_below_minimum = true;
+        self.claims.refuses_below_minimum = true;
         self.with_log_invariants()
     }
 
@@ -280,7 +263,7 @@ impl<N: Node> Nodes<N> {
     /// [`Answer::Value`](crate::Answer::Value), as a log for [`Answer::Log`](crate::Answer::Log).
     #[must_use]
     pub const fn linearizable(mut self) -> Self {
-        self.setup.is_linearizable = true;
+        self.claims.is_linearizable = true;
         self.with_clients()
     }
 
@@ -310,7 +293,7 @@ impl<N: Node> Nodes<N> {
     where
         N: LogNode,
     {
-        self.setup.state_machine = Some(Arc::new(state));
+        self.claims.state_machine = Some(Arc::new(state));
         self.with_log_invariants()
     }
 
@@ -321,7 +304,7 @@ impl<N: Node> Nodes<N> {
     where
         N: LogNode,
     {
-        self.setup.sends_snapshots = true;
+        self.claims.sends_snapshots = true;
         self.with_log_invariants()
     }
 
@@ -337,7 +320,7 @@ impl<N: Node> Nodes<N> {
     /// [`Nodes::with_longest_timeout`].
     #[must_use]
     pub const fn with_recovery_ticks(mut self, ticks: u32) -> Self {
-        self.setup.recovery_ticks = ticks;
+        self.claims.recovery_ticks = ticks;
         self
     }
 
@@ -345,7 +328,7 @@ impl<N: Node> Nodes<N> {
     /// leave the run undecided. More messages violate `recovery`, if they keep causing each other.
     #[must_use]
     pub const fn with_recovery_budget(mut self, steps: u32, messages: u32) -> Self {
-        self.setup.recovery_steps = steps;
+        self.claims.recovery_steps = steps;
         self.setup.recovery_messages = messages;
         self
     }
@@ -354,7 +337,7 @@ impl<N: Node> Nodes<N> {
     /// down at the end of the run, and then restarts them.
     #[must_use]
     pub const fn serving_while_down(mut self, nodes: Limit) -> Self {
-        self.setup.serves_without = nodes;
+        self.claims.serves_without = nodes;
         self
     }
 
@@ -362,7 +345,7 @@ impl<N: Node> Nodes<N> {
     /// clients come. With [`Nodes::reading_only_committed`], they must learn the HW too.
     #[must_use]
     pub const fn catching_up_without_writes(mut self) -> Self {
-        self.setup.catches_up_when_idle = true;
+        self.claims.catches_up_when_idle = true;
         self
     }
 
@@ -386,13 +369,14 @@ impl<N: Node> Nodes<N> {
     #[track_caller]
     pub fn except(mut self, invariant: &str, reason: &'static str) -> Self {
         if let Some(part) = Part::NAMES.iter().position(|&name| name == invariant) {
-            self.setup.excepted_parts[part] = Some(reason);
+            self.claims.excepted_parts[part] = Some(reason);
             return self;
         }
         let Some(known) = checks::named(invariant) else {
             panic!("there is no built-in invariant {invariant:?}; `list invariants` names them")
         };
-        self.setup.excepted.push((known, reason));
+        self.claims.excepted.push((known, reason));
+        self.setup.compares_values = self.claims.excepts(PropertyId::EpochOrder);
         self
     }
 
@@ -406,17 +390,17 @@ impl<N: Node> Nodes<N> {
         if let Err(why) = self.setup.faults.set(fault, limit).and_then(|()| self.check_faults()) {
             panic!("{why}");
         }
-        self.setup.states_controller_fault |= fault == Fault::Controller;
+        self.claims.states_controller_fault |= fault == Fault::Controller;
         self.with_declared_faults()
     }
 
     /// Makes the present faults the model's own. They hit its controller too, unless it says otherwise.
     fn with_declared_faults(mut self) -> Self {
-        let setup = &mut self.setup;
-        if !setup.states_controller_fault {
+        let Self { setup, claims, .. } = &mut self;
+        if !claims.states_controller_fault {
             setup.faults.extend_to_controller(setup.controller.is_some());
         }
-        setup.declared_faults = setup.faults;
+        claims.declared_faults = setup.faults;
         self
     }
 
@@ -424,7 +408,7 @@ impl<N: Node> Nodes<N> {
     #[doc(hidden)]
     #[must_use]
     pub const fn built_in(mut self) -> Self {
-        self.setup.is_built_in = true;
+        self.claims.is_built_in = true;
         self
     }
 
@@ -482,14 +466,16 @@ impl<N: Node> Nodes<N> {
 
     /// The smallest size that a search draws, if it draws any. The configuration fits all sizes from there on.
     pub(crate) fn fewest_nodes(&self) -> Option<usize> {
-        let sizes = (self.setup.fewest?..=self.setup.nodes).rev();
+        let sizes = (self.search.fewest?..=self.setup.nodes).rev();
         sizes.take_while(|&nodes| N::check_config(&self.config, nodes).is_ok()).last()
     }
 
     /// Refuses faults that could never happen.
     pub(crate) fn check_faults(&self) -> Result<(), String> {
         let Setup { faults, storage, .. } = &self.setup;
-        let needs = |job, call| format!("needs a function that {job}; give it by `{call}`");
+        let needs = |job, call| {
+            format!("needs a function that {job}; give it by `{}`", self.setup.spelled(call))
+        };
         for fault in Fault::with(Attribute::InsideDisk).filter(|&fault| faults.has(fault)) {
             let why = match fault {
                 _ if self.factories.simulation.is_some() => {
@@ -503,7 +489,7 @@ impl<N: Node> Nodes<N> {
                 }
                 _ => continue,
             };
-            return Err(format!("{} {}", fault.name(), self.setup.translated(why)));
+            return Err(format!("{} {why}", fault.name()));
         }
         Ok(())
     }
@@ -517,7 +503,7 @@ impl<N: Node> Nodes<N> {
     /// Declares that all nodes behave alike, for `explore --symmetry`: see [`symmetry`](highwater_engine::symmetry).
     #[must_use]
     pub const fn symmetric(mut self) -> Self {
-        self.setup.renames_nodes = true;
+        self.search.renames_nodes = true;
         self
     }
 
@@ -531,13 +517,22 @@ impl<N: Node> Nodes<N> {
     /// Lets `nightly` spend an eighth of its time on `explore --any-network`.
     #[must_use]
     pub const fn proved_nightly(mut self) -> Self {
-        self.setup.is_proved_nightly = true;
+        self.search.is_proved_nightly = true;
         self
     }
 
     /// The protocol's parameters and rules.
     pub fn config(&self) -> &N::Config {
         &self.config
+    }
+
+    pub(crate) fn set_stress(&mut self, stress: Stress) {
+        self.claims.set_stress(stress, &mut self.setup);
+    }
+
+    #[inline]
+    pub(crate) fn spec(&self) -> Spec<'_> {
+        Spec { simulator: self.simulator(), claims: &self.claims }
     }
 
     #[inline]

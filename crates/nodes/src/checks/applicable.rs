@@ -2,8 +2,8 @@
 
 use crate::checks::common::{COMMON, RECOVERY};
 use crate::checks::own::{self, APPLIED_STATE, ELECTABLE, LEADER_WRITES, LINEARIZABLE, WEAK_READS};
+use crate::claims::{Part, Spec};
 use crate::interface::step;
-use crate::world::setup::{Part, Setup};
 use highwater_engine::result::{Cause, Gap};
 use highwater_invariants::{PropertyId, Selection};
 use std::sync::LazyLock;
@@ -21,54 +21,55 @@ pub(crate) fn named(name: &str) -> Option<PropertyId> {
 }
 
 /// The invariants that a model has asked for, each with the reason why it cannot apply, if there is one.
-fn asked_for(setup: &Setup) -> impl Iterator<Item = (PropertyId, Option<&'static str>)> {
+fn asked_for(spec: Spec<'_>) -> impl Iterator<Item = (PropertyId, Option<&'static str>)> {
     let is = |one: &PropertyId, other: PropertyId| one.index() == other.index();
     let asked = ALL.iter().copied().filter(move |property| {
-        setup.log.is_some()
-            && (setup.state_machine.is_some() || !is(property, APPLIED_STATE))
-            && (setup.electable.is_some() || !is(property, ELECTABLE))
-            && (setup.weak.has(step::LEADER_WRITE) || !is(property, LEADER_WRITES))
-            && (setup.weak.has_reads() || !is(property, WEAK_READS))
-            || setup.is_linearizable && is(property, LINEARIZABLE)
-            || setup.has_writes && is(property, RECOVERY)
+        spec.log.is_some()
+            && (spec.claims.state_machine.is_some() || !is(property, APPLIED_STATE))
+            && (spec.electable.is_some() || !is(property, ELECTABLE))
+            && (spec.weak.has(step::LEADER_WRITE) || !is(property, LEADER_WRITES))
+            && (spec.weak.has_reads() || !is(property, WEAK_READS))
+            || spec.claims.is_linearizable && is(property, LINEARIZABLE)
+            || spec.has_writes && is(property, RECOVERY)
     });
     asked.map(move |invariant| {
         let needs_reads =
             is(&invariant, PropertyId::LinearizableReadBelowHw) || is(&invariant, LINEARIZABLE);
-        let excepted = setup.excepted.iter().find(|(it, _)| is(it, invariant)).map(|&(_, why)| why);
+        let excepted =
+            spec.claims.excepted.iter().find(|(it, _)| is(it, invariant)).map(|&(_, why)| why);
         (
             invariant,
-            excepted.or((needs_reads && !setup.has_reads).then_some("the protocol has no reads")),
+            excepted.or((needs_reads && !spec.has_reads).then_some("the protocol has no reads")),
         )
     })
 }
 
-pub(crate) fn properties(setup: &Setup) -> impl Iterator<Item = PropertyId> {
-    asked_for(setup)
+pub(crate) fn properties(spec: Spec<'_>) -> impl Iterator<Item = PropertyId> {
+    asked_for(spec)
         .filter_map(|(invariant, why_not)| why_not.is_none().then_some(invariant))
-        .chain(setup.declared.properties())
+        .chain(spec.declared.properties())
 }
 
-pub(super) fn selection(setup: &Setup) -> Selection {
-    properties(setup).fold(Selection::NONE, Selection::with)
+pub(super) fn selection(spec: Spec<'_>) -> Selection {
+    properties(spec).fold(Selection::NONE, Selection::with)
 }
 
 /// The invariants, and the parts of them, that are not checked.
-pub(crate) fn left_out(setup: &Setup) -> Vec<Gap> {
+pub(crate) fn left_out(spec: Spec<'_>) -> Vec<Gap> {
     let whole =
-        asked_for(setup).filter_map(|(invariant, why_not)| Some((invariant.name(), why_not?)));
-    let parts = Part::NAMES.into_iter().zip(setup.excepted_parts);
-    let hides_assignment = setup.controller.is_some()
-        && setup.assignment.is_none()
-        && selection(setup).contains(PropertyId::StaleEpochRejection);
-    let how = if setup.is_hosted {
+        asked_for(spec).filter_map(|(invariant, why_not)| Some((invariant.name(), why_not?)));
+    let parts = Part::NAMES.into_iter().zip(spec.claims.excepted_parts);
+    let hides_assignment = spec.controller.is_some()
+        && spec.assignment.is_none()
+        && selection(spec).contains(PropertyId::StaleEpochRejection);
+    let how = if spec.is_hosted {
         "show its epoch, leader and ISR by `Assigning`, or the claim `assignment`"
     } else {
         "show its epoch, leader and ISR by `impl Assigning` and `.with_assignment`"
     };
     let controller = hides_assignment
         .then(|| Cause::NotChecked.gap("stale-epoch-rejection at the controller").because(how));
-    let is_off = setup.declares_fencing.is_some() && setup.fencing.is_none();
+    let is_off = spec.claims.declares_fencing.is_some() && spec.claims.fencing.is_none();
     let further = is_off.then(|| {
         let how = r#"saved without these checks; a scenario gets them by "further_epochs": true"#;
         Cause::NotChecked.gap("further epochs").because(how)

@@ -1,7 +1,8 @@
 //! Passes the controller epoch and the broker epochs of nodes to `stale-epoch-rejection`.
 
 use crate::checks::logs::Logs;
-use crate::world::{Effects, Simulator, World};
+use crate::claims::Spec;
+use crate::world::{Effects, World};
 use crate::{Id, Step};
 use highwater_engine::collections::Set;
 use highwater_engine::symmetry::digest;
@@ -29,7 +30,7 @@ impl Pending {
     /// if there is nothing to check, as in most steps.
     #[inline(never)]
     pub(super) fn of(
-        simulator: Simulator<'_>,
+        spec: Spec<'_>,
         world: &World,
         (step, effects): (&Step, &Effects),
         packet: Option<Packet>,
@@ -38,7 +39,7 @@ impl Pending {
         let node = step.node()?;
         let leader_epoch = packet.map(|it| it.leader_epoch);
         let leader_epoch = leader_epoch.filter(|&it| it < logs.known_epoch(node.into()));
-        let sighting = world.sighting(simulator, (step, effects), leader_epoch.is_some())?;
+        let sighting = world.sighting(spec, (step, effects), leader_epoch.is_some())?;
         let stale = match *step {
             Step::Deliver { from, .. }
                 if sighting.is_stale() || leader_epoch.is_some() && !sighting.is_plain() =>
@@ -53,10 +54,10 @@ impl Pending {
 
 impl FurtherEpochs {
     /// Checks the initial state.
-    pub(super) fn start(&mut self, simulator: Simulator<'_>, world: &World) -> Option<Evidence> {
+    pub(super) fn start(&mut self, spec: Spec<'_>, world: &World) -> Option<Evidence> {
         // The controller comes first, so that a report blames the replica that differs from it.
-        let mut nodes = [Id::CONTROLLER].into_iter().chain(Id::all(simulator.nodes));
-        nodes.find_map(|node| self.check_epoch(node, &world.first_sighting(simulator, node)?))
+        let mut nodes = [Id::CONTROLLER].into_iter().chain(Id::all(spec.nodes));
+        nodes.find_map(|node| self.check_epoch(node, &world.first_sighting(spec, node)?))
     }
 
     /// Checks a step. `logs` are those after it.

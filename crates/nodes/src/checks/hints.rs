@@ -1,9 +1,9 @@
 //! Hints in reports, for violations that a correct protocol also shows if its model lacks a declaration.
 
 use crate::claims::stress::Event;
+use crate::claims::{Part, Spec};
 use crate::interface::call::Call;
 use crate::interface::log_view::value_in;
-use crate::world::setup::{Part, Setup};
 use crate::{Fault, Id};
 use highwater_engine::vocabulary::STORM;
 use highwater_invariants::{Evidence, Fact};
@@ -12,18 +12,19 @@ const ANY_EPOCH: &str = "If the controller may act on this message in any epoch,
     no epoch.";
 
 /// The sentence for a finding in which the controller has failed, if the model has not asked for that.
-pub(crate) fn on_controller(setup: &Setup) -> Option<String> {
-    setup.fails_controller_by_default().then(|| {
-        let declaration = setup.translated(format!("declare `{}`", Call::RELIABLE_CONTROLLER));
-        let remedy = if setup.is_built_in { "give `--faults -controller`" } else { &declaration };
+pub(crate) fn on_controller(spec: Spec<'_>) -> Option<String> {
+    spec.claims.fails_controller_by_default().then(|| {
+        let declaration = format!("declare `{}`", spec.spelled(Call::RELIABLE_CONTROLLER));
+        let remedy =
+            if spec.claims.is_built_in { "give `--faults -controller`" } else { &declaration };
         format!("The controller fails in this run. If it stands for a reliable service, {remedy}.")
     })
 }
 
 /// The sentence that follows the evidence, if there is one.
-pub(crate) fn hint(setup: &Setup, evidence: &Evidence) -> Option<String> {
+pub(crate) fn hint(spec: Spec<'_>, evidence: &Evidence) -> Option<String> {
     // Nobody can add a declaration to such a model.
-    if setup.is_built_in {
+    if spec.claims.is_built_in {
         return None;
     }
     let entries = evidence.facts().iter().filter_map(|(_, fact)| match *fact {
@@ -34,21 +35,23 @@ pub(crate) fn hint(setup: &Setup, evidence: &Evidence) -> Option<String> {
         [one, other] => one != other && value_in(one).is_some() && value_in(one) == value_in(other),
         _ => false,
     };
-    let limits_crashes = (1..setup.nodes).contains(&setup.faults.most(Fault::Crash, setup.nodes));
+    let limits_crashes = (1..spec.nodes).contains(&spec.faults.most(Fault::Crash, spec.nodes));
     Some(match evidence.kind() {
-        STORM if setup.is_hosted => {
+        STORM if spec.is_hosted => {
             "If so many are correct, raise the model's `recovery_budget`.".into()
         }
         STORM => "If so many are correct, declare `.with_recovery_budget(steps, messages)`.".into(),
         kind if kind == "epoch-decreased-in-log" || differ_only_in_epoch => format!(
             "If a new leader stores entries under its own epoch, as in Paxos, declare `{}`; entries are then compared \
              by their values.",
-            Call::EXCEPT_EPOCH_ORDER
+            spec.spelled(Call::EXCEPT_EPOCH_ORDER)
         ),
-        "applied-hw-decreased" if setup.controller.is_some() && setup.checks(Part::FollowerHw) => {
+        "applied-hw-decreased"
+            if spec.controller.is_some() && spec.claims.checks(Part::FollowerHw) =>
+        {
             format!(
                 "If a follower may learn a lower HW from a new leader, as in Kafka, declare `{}`.",
-                Call::EXCEPT_FOLLOWER_HW
+                spec.spelled(Call::EXCEPT_FOLLOWER_HW)
             )
         }
         "stale-epoch-obeyed"
@@ -58,29 +61,29 @@ pub(crate) fn hint(setup: &Setup, evidence: &Evidence) -> Option<String> {
         }
         "logs-stay-different" | "replica-stays-out" => format!(
             "If a node keeps no log, give it `{}`. If replicas need not catch up, declare `{}`.",
-            Call::NO_LOG,
-            Call::EXCEPT_CATCH_UP
+            spec.spelled(Call::NO_LOG),
+            spec.spelled(Call::EXCEPT_CATCH_UP)
         ),
-        "hw-not-learned" if setup.checks(Part::HwWithoutWrites) => format!(
+        "hw-not-learned" if spec.claims.checks(Part::HwWithoutWrites) => format!(
             "If the HW travels only with new records, declare `{}`.",
-            Call::EXCEPT_HW_WITHOUT_WRITES
+            spec.spelled(Call::EXCEPT_HW_WITHOUT_WRITES)
         ),
         "no-write-accepted" | "no-live-leader" | "committed-entry-lost" if limits_crashes => {
             format!(
                 "If a restarted node needs its peers to recover, let `{}` say so; it then counts against the limit of \
                  crashes.",
-                Call::IS_RECOVERING
+                spec.spelled(Call::IS_RECOVERING)
             )
         }
-        kind if setup.survives_gray_failures
+        kind if spec.claims.survives_gray_failures
             && ["request-", "retries-", "healthy-replica-"]
                 .iter()
                 .any(|it| kind.starts_with(it)) =>
         {
-            let call = match setup.stress.case()?.events().find_map(Event::gray_part)? {
-                Part::HungDisks => Call::EXCEPT_HUNG_DISKS,
-                Part::DeafLeaders => Call::EXCEPT_DEAF_LEADERS,
-                _ => Call::EXCEPT_BROKEN_LINKS,
+            let call = match spec.claims.stress().case()?.events().find_map(Event::gray_part)? {
+                Part::HungDisks => spec.spelled(Call::EXCEPT_HUNG_DISKS),
+                Part::DeafLeaders => spec.spelled(Call::EXCEPT_DEAF_LEADERS),
+                _ => spec.spelled(Call::EXCEPT_BROKEN_LINKS),
             };
             format!("If your protocol need not survive this fault, declare `{call}`.")
         }

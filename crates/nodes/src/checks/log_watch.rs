@@ -12,10 +12,10 @@ use crate::checks::situations::Situations;
 use crate::checks::unlogged::Unlogged;
 use crate::checks::weak::WeakRequests;
 use crate::checks::{RecoveryEnd, snapshots};
+use crate::claims::{Part, Spec};
 use crate::interface::call::Call;
 use crate::interface::log_view::{KEY, entry, epoch_of, value_id, value_in};
-use crate::world::setup::Part;
-use crate::world::{Effects, Simulator, World};
+use crate::world::{Effects, World};
 use crate::{Answer, Id, LogView, MessageName, Request, Step, Value};
 use highwater_engine::collections::Set;
 use highwater_engine::model::Words;
@@ -63,12 +63,12 @@ clone_in_place!(LogWatch: copied { kinds_with_epochs } cloned { logs, checker, a
 
 impl LogWatch {
     pub(super) fn new(
-        simulator: Simulator<'_>,
+        spec: Spec<'_>,
         world: &World,
         selection: Selection,
         findings: &mut Findings,
     ) -> Self {
-        let logs = Logs::new(simulator.nodes, simulator.checks(Part::CatchUp));
+        let logs = Logs::new(spec.nodes, spec.claims.checks(Part::CatchUp));
         let mut watch = Self {
             // Snapshots need the history, whatever is checked.
             checker: Checker::new(COMMON.for_checker(selection), &logs).keeping_ledger(),
@@ -78,7 +78,7 @@ impl LogWatch {
             checks_applied: selection.contains(APPLIED_STATE),
             applying: Set::new(),
             electable: selection.contains(ELECTABLE).then(Electable::default),
-            further_epochs: (simulator.fencing.is_some()
+            further_epochs: (spec.claims.fencing.is_some()
                 && selection.contains(PropertyId::StaleEpochRejection))
             .then(FurtherEpochs::default),
             weak: WeakRequests::default(),
@@ -88,15 +88,13 @@ impl LogWatch {
             has_reconfigured: false,
             unlogged: Unlogged::default(),
         };
-        for node in Id::all(simulator.nodes) {
-            watch.read_view(simulator, world, node, findings);
-            watch.end_step(simulator, findings);
+        for node in Id::all(spec.nodes) {
+            watch.read_view(spec, world, node, findings);
+            watch.end_step(spec, findings);
         }
-        watch.read_controller(simulator, world);
+        watch.read_controller(spec, world);
         watch.check_replicas(findings);
-        if let Some(evidence) =
-            watch.further_epochs.as_mut().and_then(|it| it.start(simulator, world))
-        {
+        if let Some(evidence) = watch.further_epochs.as_mut().and_then(|it| it.start(spec, world)) {
             watch.checker.report(PropertyId::StaleEpochRejection, evidence, findings);
         }
         watch
@@ -122,15 +120,9 @@ impl LogWatch {
     }
 
     /// Reads a node's view after a step, and updates the logs.
-    fn read_view(
-        &mut self,
-        simulator: Simulator<'_>,
-        world: &World,
-        id: Id,
-        findings: &mut Findings,
-    ) {
+    fn read_view(&mut self, spec: Spec<'_>, world: &World, id: Id, findings: &mut Findings) {
         let node = id.into();
-        let mut log = log_of(simulator, world, id);
+        let mut log = log_of(spec, world, id);
         let is_up = !world.shared.down.contains(&id);
         if log.extras.is_some()
             && let Some(snapshot) =
@@ -143,15 +135,15 @@ impl LogWatch {
             log.committed = log.committed.min(self.logs.high_watermark());
             log.claimed = log.committed;
         }
-        if simulator.refuses_below_minimum
+        if spec.claims.refuses_below_minimum
             && let Some(append) = self.logs.append_in(node, &log, |it| self.weak.has(it))
         {
             self.check_seen(append, findings);
         }
-        if simulator.weak.has_any() {
+        if spec.weak.has_any() {
             self.weak.read_view(id, &log, self.logs.of(node).leads);
         }
-        self.logs.note_hw(node, &log, is_up, !simulator.checks(Part::FollowerHw));
+        self.logs.note_hw(node, &log, is_up, !spec.claims.checks(Part::FollowerHw));
         if log.extras.is_none() && !self.logs.has_voters {
             self.logs.update(node, log, is_up);
         } else {
@@ -189,13 +181,13 @@ impl LogWatch {
         self.has_reconfigured |= has_reconfigured;
     }
 
-    fn read_controller(&mut self, simulator: Simulator<'_>, world: &World) {
-        if self.electable.as_mut().is_some_and(|it| it.ask(simulator, world)) {
+    fn read_controller(&mut self, spec: Spec<'_>, world: &World) {
+        if self.electable.as_mut().is_some_and(|it| it.ask(spec.simulator, world)) {
             self.compared = None;
         }
-        if let Some(ask) = simulator.assignment {
+        if let Some(ask) = spec.assignment {
             self.logs.assignment = None;
-            world.hosts[simulator.nodes].process.inspect(&mut |controller| {
+            world.hosts[spec.nodes].process.inspect(&mut |controller| {
                 let shown =
                     ask(controller).expect("`with_assignment` needs the type of the controller");
                 self.logs.assignment = Some(shown);
@@ -205,8 +197,8 @@ impl LogWatch {
 
     /// The epoch of a delivered message, if a node of a later epoch must ignore it.
     #[inline]
-    fn epoch_of(&mut self, simulator: Simulator<'_>, message: &MessageName) -> Option<u64> {
-        let log = simulator.log?;
+    fn epoch_of(&mut self, spec: Spec<'_>, message: &MessageName) -> Option<u64> {
+        let log = spec.log?;
         let epoch = (log.epoch_of)(message)?;
         if log.is_zero_ambiguous && !self.kinds_with_epochs.contains(&message.kind()) {
             self.kinds_with_epochs.push((epoch > 0).then(|| message.kind())?);
@@ -234,12 +226,13 @@ impl LogWatch {
 
     /// Checks the state after a step.
     #[inline]
-    fn end_step(&mut self, simulator: Simulator<'_>, findings: &mut Findings) {
+    fn end_step(&mut self, spec: Spec<'_>, findings: &mut Findings) {
         self.observe(Event::OperationEnded, findings);
         while let Some(node) = self.applying.pop_first() {
             let Some(applied) = self.logs.of(node.into()).applied() else { continue };
-            let machine = simulator.state_machine.as_deref();
-            let machine = machine.unwrap_or_else(|| panic!("{}", Call::WITH_STATE_MACHINE));
+            let machine = spec.claims.state_machine.as_deref();
+            let machine =
+                machine.unwrap_or_else(|| panic!("{}", spec.spelled(Call::WITH_STATE_MACHINE)));
             if self.checks_applied {
                 findings.tested[APPLIED_STATE.index()] += u64::from(applied.entries > 0);
                 let evidence =
@@ -300,7 +293,7 @@ impl LogWatch {
     /// Checks a step that has been applied. Until `read_view`, the logs are those before the step.
     pub(super) fn check(
         &mut self,
-        simulator: Simulator<'_>,
+        spec: Spec<'_>,
         world: &World,
         (step, effects): (&Step, &Effects),
         situations: Option<&mut Situations>,
@@ -308,7 +301,7 @@ impl LogWatch {
     ) {
         let id = step.node().filter(|&id| id != Id::CONTROLLER);
         let mut stale = None;
-        if simulator.weak.has_any()
+        if spec.weak.has_any()
             && let (Some((request, Some(level))), Some(id)) = (step.request(), id)
         {
             self.weak.ask((request, level), id, self.logs.of(id.into()));
@@ -316,14 +309,14 @@ impl LogWatch {
         match (step, id) {
             _ if effects.has_stopped => {}
             (&Step::Deliver { from, to, .. }, _) => {
-                stale = self.arrive(simulator, [from, to], effects.message.as_ref(), findings);
+                stale = self.arrive(spec, [from, to], effects.message.as_ref(), findings);
             }
             (&(Step::Write { value, .. } | Step::LeaderWrite { value, .. }), Some(id))
                 if effects.answers.contains(&(id, Request::Write(value), Answer::Refused)) =>
             {
                 // The step may append other writes.
                 let before = self.logs.log(id.into());
-                let after = log_of(simulator, world, id).entries;
+                let after = log_of(spec, world, id).entries;
                 if after != before && after.iter().any(|&entry| value_in(entry) == Some(value)) {
                     let lengths = [before.len(), after.len()];
                     self.check_seen(Seen::RefusedEntry { node: id.into(), lengths }, findings);
@@ -332,19 +325,19 @@ impl LogWatch {
             _ => {}
         }
         let mut pending = None;
-        if simulator.fencing.is_some() {
-            pending = Pending::of(simulator, world, (step, effects), stale, &self.logs);
+        if spec.claims.fencing.is_some() {
+            pending = Pending::of(spec, world, (step, effects), stale, &self.logs);
         }
         if world.simulation.is_some() {
-            Id::all(simulator.nodes).for_each(|id| self.read_view(simulator, world, id, findings));
+            Id::all(spec.nodes).for_each(|id| self.read_view(spec, world, id, findings));
         } else if let Some(id) = id {
-            self.read_view(simulator, world, id, findings);
+            self.read_view(spec, world, id, findings);
         }
         if let Some(electable) = &mut self.electable {
             electable.note(world, step, effects, &self.logs);
         }
         if step.node() == Some(Id::CONTROLLER) {
-            self.read_controller(simulator, world);
+            self.read_controller(spec, world);
         }
         if let Some(packet) = stale {
             self.observe(Event::PacketHandled(packet), findings);
@@ -355,7 +348,7 @@ impl LogWatch {
         for (id, request, answer) in &effects.answers {
             self.logs.serving = (*id != Id::CONTROLLER).then(|| NodeId::from(*id));
             if self.weak.has(*request) {
-                self.check_weak_answer(simulator, (*id, *request, answer), findings);
+                self.check_weak_answer(spec, (*id, *request, answer), findings);
             } else {
                 self.check_answer((*id).into(), *request, answer, findings);
             }
@@ -364,7 +357,7 @@ impl LogWatch {
         if self.of_weak.contains(WEAK_READS) {
             self.weak.note_sources(&self.logs);
         }
-        self.end_step(simulator, findings);
+        self.end_step(spec, findings);
         self.unlogged.reword(findings);
         self.check_replicas(findings);
         if self.awaits_commit && self.logs.high_watermark() > Offset::ZERO {
@@ -374,7 +367,7 @@ impl LogWatch {
                 let words = format!(
                     "an entry is committed, but no node has led; mark the leader by {}, or `except` this invariant \
                      if there is none",
-                    Call::LEADING
+                    spec.spelled(Call::LEADING)
                 );
                 findings.violations.push(Violation {
                     property: LEADER_BEFORE_COMMIT,
@@ -406,7 +399,7 @@ impl LogWatch {
     #[inline]
     fn arrive(
         &mut self,
-        simulator: Simulator<'_>,
+        spec: Spec<'_>,
         [from, to]: [Id; 2],
         message: Option<&MessageName>,
         findings: &mut Findings,
@@ -415,7 +408,7 @@ impl LogWatch {
         if to == Id::CONTROLLER && self.logs.assignment.is_none() {
             return None;
         }
-        let leader_epoch = epoch_of(self.epoch_of(simulator, message)?);
+        let leader_epoch = epoch_of(self.epoch_of(spec, message)?);
         let source = from.into();
         let packet = Packet { source, receiver: to.into(), source_leader: source, leader_epoch };
         (!packet.has_authority(&self.logs)).then(|| {
@@ -426,7 +419,7 @@ impl LogWatch {
 
     fn check_weak_answer(
         &mut self,
-        simulator: Simulator<'_>,
+        spec: Spec<'_>,
         told @ (_, request, answer): (Id, Request, &Answer),
         findings: &mut Findings,
     ) {
@@ -434,7 +427,7 @@ impl LogWatch {
         if let (Request::Write(value), Answer::Done) = (request, answer) {
             self.acknowledge(value, AckLevel::Leader, findings);
         }
-        let committed = simulator.weak.reads_committed.then(|| {
+        let committed = spec.claims.reads_committed.then(|| {
             // The ledger gets the commits of this step only at its end.
             let history = self.ledger().history();
             let end = self.logs.high_watermark().entries();
@@ -541,8 +534,8 @@ impl LogWatch {
 }
 
 #[inline]
-fn log_of(simulator: Simulator<'_>, world: &World, node: Id) -> LogView {
-    world.log(simulator, node).expect("a model with log invariants has logs").comparable(&simulator)
+fn log_of(spec: Spec<'_>, world: &World, node: Id) -> LogView {
+    world.log(spec.simulator, node).expect("a model with log invariants has logs").comparable(&spec)
 }
 
 /// Encodes entries with the new names of their values.

@@ -14,6 +14,7 @@ mod names;
 mod own;
 mod recovery;
 mod recovery_end;
+mod sightings;
 mod situations;
 mod snapshots;
 pub(crate) mod summary;
@@ -30,8 +31,8 @@ pub(crate) use situations::{
     routinely_skipped, situation_bits, situations, situations_of_proofs,
 };
 
-use crate::world::setup::Part;
-use crate::world::{Effects, Simulator, World};
+use crate::claims::{Part, Spec};
+use crate::world::{Effects, World};
 use crate::{Answer, Id, Level, MessageName, Request, Step};
 use commits::Commits;
 use common::{COMMON, RECOVERY};
@@ -48,7 +49,7 @@ use log_watch::LogWatch;
 use own::{COMMITTED_VALUES, LINEARIZABLE};
 
 /// The kind of a violation that a program has found itself.
-pub(crate) const REPORTED: &str = "reported";
+const REPORTED: &str = "reported";
 
 /// An entry that is in no node's log. That is a violation only if it lasts until the end of recovery.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -79,21 +80,21 @@ clone_in_place!(Checks: copied {} cloned { log, clients, commits, checks_recover
 
 impl Checks {
     pub(crate) fn new(
-        simulator: Simulator<'_>,
+        spec: Spec<'_>,
         world: &World,
         selection: Selection,
         findings: &mut Findings,
     ) -> Self {
-        let selection = selection.and(applicable::selection(&simulator));
-        let log = (simulator.log.is_some() && !selection.is_empty()).then(|| {
+        let selection = selection.and(applicable::selection(spec));
+        let log = (spec.log.is_some() && !selection.is_empty()).then(|| {
             COMMON.check(findings, |findings| {
-                Box::new(LogWatch::new(simulator, world, selection, findings))
+                Box::new(LogWatch::new(spec, world, selection, findings))
             })
         });
         let clients = selection.contains(LINEARIZABLE).then(Stamped::default);
         let commits = selection.contains(COMMITTED_VALUES).then(Commits::default);
         let checks_recovery = selection.contains(RECOVERY);
-        let situations = (simulator.counted_situations != 0)
+        let situations = (spec.claims.counted_situations != 0)
             .then(|| Box::new(Situations::new(log.as_deref().map(LogWatch::logs))));
         let mut checks = Self {
             log,
@@ -104,7 +105,7 @@ impl Checks {
             situations,
             has_hit_controller: false,
         };
-        checks.check_commits(simulator, findings);
+        checks.check_commits(spec, findings);
         checks
     }
 
@@ -172,7 +173,7 @@ impl Checks {
     /// Checks a step that has been applied.
     pub(crate) fn check(
         &mut self,
-        simulator: Simulator<'_>,
+        spec: Spec<'_>,
         world: &World,
         step: &Step,
         effects: &Effects,
@@ -181,17 +182,12 @@ impl Checks {
         if let Some(log) = &mut self.log {
             let situations = self.situations.as_deref_mut();
             COMMON.check(findings, |findings| {
-                log.check(simulator, world, (step, effects), situations, findings);
+                log.check(spec, world, (step, effects), situations, findings);
             });
         }
         self.has_hit_controller |= step.hits_controller();
         if let Some(situations) = &mut self.situations {
-            situations.note(
-                &simulator,
-                world,
-                (step, effects),
-                self.log.as_deref().map(LogWatch::logs),
-            );
+            situations.note(&spec, world, (step, effects), self.log.as_deref().map(LogWatch::logs));
         }
         for &(property, ref violation) in &effects.checks {
             findings.tested[property.index()] += u64::from(self.selection.contains(property));
@@ -208,7 +204,7 @@ impl Checks {
         match (&mut self.clients, request) {
             (Some(clients), Some((request, Some(_)))) => clients.ask_weak(request),
             (Some(clients), Some((Request::Read(read), _)))
-                if !simulator.checks(Part::FreshReads) =>
+                if !spec.claims.checks(Part::FreshReads) =>
             {
                 clients.ask_stale(read);
             }
@@ -219,7 +215,7 @@ impl Checks {
             commits.ask(value);
         }
         if self.log.as_ref().is_some_and(|log| log.has_new_commit()) {
-            self.check_commits(simulator, findings);
+            self.check_commits(spec, findings);
         }
         for (_, request, answer) in &effects.answers {
             let is_read = matches!(answer, Answer::Value(_) | Answer::Log(_));
@@ -232,18 +228,18 @@ impl Checks {
 
     /// Checks the newly committed values, and passes their order to the linearizability check.
     #[inline]
-    fn check_commits(&mut self, simulator: Simulator<'_>, findings: &mut Findings) {
+    fn check_commits(&mut self, spec: Spec<'_>, findings: &mut Findings) {
         let Self { log: Some(log), clients, commits, .. } = self else { return };
         while let Some(commit) = log.take_commit() {
             findings.tested[COMMITTED_VALUES.index()] += u64::from(commits.is_some());
             check(commits, COMMITTED_VALUES, findings, |checker| {
-                let shown = |offset| offset - usize::from(simulator.declared.counts_from_zero);
+                let shown = |offset| offset - usize::from(spec.declared.counts_from_zero);
                 checker.commit(commits::Commit { offset: shown(commit.offset), ..commit }, || {
                     log.earlier(commit).map(shown)
                 })
             });
             // Without `committed-values`, the log may repeat or invent values, so it does not define their order.
-            if !simulator.excepts(COMMITTED_VALUES) {
+            if !spec.claims.excepts(COMMITTED_VALUES) {
                 check(clients, LINEARIZABLE, findings, |it| it.commit(commit.value));
             }
         }

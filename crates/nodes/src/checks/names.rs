@@ -3,7 +3,7 @@
 use crate::interface::log_view::value_in;
 use crate::world::setup::Setup;
 use crate::{Id, Value};
-use highwater_invariants::{Entry, KeyId, LeaderEpoch, Names, NodeId, Offset, PropertyId, ValueId};
+use highwater_invariants::{Entry, KeyId, LeaderEpoch, Names, NodeId, Offset, ValueId};
 
 pub(crate) struct NodeNames<'s>(pub &'s Setup);
 
@@ -26,7 +26,7 @@ impl Names for NodeNames<'_> {
 
     fn entry(&self, entry: Entry) -> String {
         let value = value_in(entry).map_or("a blank entry".into(), |value| value.to_string());
-        if self.0.excepts(PropertyId::EpochOrder) {
+        if self.0.compares_values {
             return value;
         }
         format!("{value} of {}", self.epoch_with_noun(entry.leader_epoch()))

@@ -6,6 +6,7 @@ use super::log_watch::LogWatch;
 use super::recovery_end::RecoveryEnd;
 use crate::claims::Reason;
 use crate::interface::call::Call;
+use crate::world::setup::Setup;
 use highwater_engine::vocabulary::STORM;
 use highwater_invariants::{Event, Evidence, Findings, Violation};
 
@@ -42,6 +43,7 @@ impl Checks {
     /// `stall` is the evidence against a claim that has failed, and `unjudged` the reason why one was not judged.
     pub(crate) fn end_recovery(
         &mut self,
+        setup: &Setup,
         end: &RecoveryEnd,
         stall: Option<Evidence>,
         unjudged: Option<Reason>,
@@ -91,7 +93,7 @@ impl Checks {
                 "no-read-answered",
                 format!(
                     "{ticks} ticks after faults stopped no {request}; if the protocol has no reads, {}",
-                    Call::WITHOUT_READS
+                    setup.spelled(Call::WITHOUT_READS)
                 ),
             ),
             None if stuck.is_empty() => return,

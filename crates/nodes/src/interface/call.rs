@@ -1,10 +1,8 @@
 //! The calls that hints recommend. A program in another language has its own words for each.
 
-use std::fmt;
-
 /// A call, as a hint for Rust spells it.
 #[doc(hidden)]
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Call(pub &'static str);
 
 impl Call {
@@ -42,10 +40,4 @@ impl Call {
     pub const LONGEST_TIMEOUT: Self = Self(".with_longest_timeout(ticks)");
     pub const RESPONSIVE_WITHIN: Self = Self(".responsive_within(settle, answer)");
     pub const EXCEPT_FOLLOWER_HW: Self = Self(".except(\"follower-hw\", reason)");
-}
-
-impl fmt::Display for Call {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(self.0)
-    }
 }

@@ -11,7 +11,7 @@ use highwater_render::{Annotations, Remarks};
 pub(super) fn annotations<N: Node>(model: &Nodes<N>) -> Annotations<Nodes<N>> {
     Annotations::<Nodes<N>> {
         actor_states: |_, cluster| cluster.world.hosts.iter().map(|host| host.fields()).collect(),
-        tell_stall: |model, cluster, story| report::tell(model.simulator(), &cluster.world, story),
+        tell_stall: |model, cluster, story| report::tell(model.spec(), &cluster.world, story),
         with_wrong_clocks,
         remarks,
         advice,
@@ -35,12 +35,12 @@ fn with_wrong_clocks<N: Node>(model: &Nodes<N>, steps: &[Step]) -> Vec<Nodes<N>>
 }
 
 fn remarks<N: Node>(model: &Nodes<N>, Ghost { checks, unjudged, .. }: &Ghost<N>) -> Remarks {
-    let advice = checks::on_controller(&model.setup).filter(|_| checks.has_hit_controller);
-    Remarks { unjudged: unjudged.gaps(&model.setup), advice }
+    let advice = checks::on_controller(model.spec()).filter(|_| checks.has_hit_controller);
+    Remarks { unjudged: unjudged.gaps(model.spec()), advice }
 }
 
 pub(super) fn advice<N: Node>(model: &Nodes<N>, evidence: &Evidence) -> Option<String> {
-    checks::hint(&model.setup, evidence).map(|it| model.setup.translated(it))
+    checks::hint(model.spec(), evidence)
 }
 
 fn headings_at_defaults<N: Node>(model: &Nodes<N>) -> Vec<String> {

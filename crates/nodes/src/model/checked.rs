@@ -26,7 +26,7 @@ impl<N: Node> Nodes<N> {
         findings: &mut Findings,
     ) -> Outcome {
         let copy = (OwnGhost::<N>::LOOKS_AT_STEPS && before.is_none()).then(|| cluster.clone());
-        cluster.world.note_epochs(self.simulator(), step, effects);
+        cluster.world.note_epochs(self.spec(), step, effects);
         let counting = ghost.checks.situations();
         let look = counting.and_then(|it| it.commands.look(&self.setup, &cluster.world, step));
         let outcome = cluster.apply(self, step, effects, None);
@@ -34,7 +34,7 @@ impl<N: Node> Nodes<N> {
             if let Some((before, situations)) = look.zip(ghost.checks.situations_mut()) {
                 situations.commands.note(&self.setup, &cluster.world, step, before);
             }
-            ghost.checks.check(self.simulator(), &cluster.world, step, effects, findings);
+            ghost.checks.check(self.spec(), &cluster.world, step, effects, findings);
             if !N::PROPERTIES.is_empty() {
                 ghost.own.check(
                     self,
@@ -72,8 +72,8 @@ impl<N: Node> Nodes<N> {
                 Checking::new(self, cluster, ghost, findings, phase).apply(step, effects)
             };
             let mut executor = (&mut cluster, apply);
-            progress::stop_faults(self.simulator(), &mut executor).ok()?;
-            progress::recover(self.simulator(), &mut executor).ok()
+            progress::stop_faults(self.spec(), &mut executor).ok()?;
+            progress::recover(self.spec(), &mut executor).ok()
         });
         written
     }
@@ -83,7 +83,7 @@ impl<N: Node> Checked for Nodes<N> {
     type Ghost = Ghost<N>;
 
     fn properties(&self) -> Vec<PropertyId> {
-        checks::properties(&self.setup).chain(OwnGhost::<N>::properties()).collect()
+        checks::properties(self.spec()).chain(OwnGhost::<N>::properties()).collect()
     }
 
     fn test_scope(&self, method: Method) -> TestScope {
@@ -105,7 +105,7 @@ impl<N: Node> Checked for Nodes<N> {
         selection: Selection,
         findings: &mut Findings,
     ) -> Ghost<N> {
-        let checks = Checks::new(self.simulator(), &cluster.world, selection, findings);
+        let checks = Checks::new(self.spec(), &cluster.world, selection, findings);
         Ghost {
             checks,
             unjudged: Unjudged::default(),
@@ -143,7 +143,7 @@ impl<N: Node> Checked for Nodes<N> {
     ) -> Option<&'static str> {
         ghost.checks.begin_recovery(findings);
         let mut executor = Checking::new(self, cluster, ghost, findings, phase);
-        progress::stop_faults(self.simulator(), &mut executor).err()?.limit(&self.setup)
+        progress::stop_faults(self.spec(), &mut executor).err()?.limit(self.spec())
     }
 
     fn recover(
@@ -160,7 +160,7 @@ impl<N: Node> Checked for Nodes<N> {
         let apply = |cluster: &mut Cluster<N>, step: &Step, effects: &mut Effects| {
             cluster.apply(self, step, effects, Some(story))
         };
-        progress::stop_faults(self.simulator(), &mut (cluster, apply)).err()?.limit(&self.setup)
+        progress::stop_faults(self.spec(), &mut (cluster, apply)).err()?.limit(self.spec())
     }
 
     fn tell_recovery(&self, cluster: &mut Cluster<N>, story: &mut Story) -> Option<&'static str> {
@@ -173,7 +173,7 @@ impl<N: Node> Checked for Nodes<N> {
             tell::cause(&self.setup, step, story);
             cluster.apply(self, step, effects, Some(story))
         };
-        progress::recover(self.simulator(), &mut (cluster, apply)).err()?.limit(&self.setup)
+        progress::recover(self.spec(), &mut (cluster, apply)).err()?.limit(self.spec())
     }
 
     #[inline]
@@ -183,7 +183,7 @@ impl<N: Node> Checked for Nodes<N> {
 
     fn count(&self, _cluster: &Cluster<N>, ghost: &Ghost<N>, counts: &mut [u64]) {
         if let Some(situations) = ghost.checks.situations() {
-            situations.count(self.simulator(), counts);
+            situations.count(self.spec(), counts);
         }
     }
 
@@ -192,25 +192,22 @@ impl<N: Node> Checked for Nodes<N> {
             "all links heal, and all nodes come up",
             "clients try a read and a write, until the cluster has recovered or time is up",
         ];
-        if self.setup.serves_without.among(self.setup.nodes) > 0 {
+        if self.claims.serves_without.among(self.setup.nodes) > 0 {
             phases[0] = "all links heal, and enough nodes come up to serve; the others follow once clients are served";
         }
-        if self.setup.catches_up_when_idle {
+        if self.claims.catches_up_when_idle {
             phases[1] = "replicas catch up; then clients try a read and a write, until the cluster has recovered or time is up";
         }
-        if self.setup.stress.keeps_faults() {
+        if self.claims.stress().keeps_faults() {
             phases[0] = "faults stay as far as enough nodes are left, and a node at a cut link is cut off from all others";
         }
-        phases[1] = self.setup.stress.phase_in_words().unwrap_or(phases[1]);
-        let counted = checks::situations(self.simulator());
+        phases[1] = self.claims.stress().phase_in_words().unwrap_or(phases[1]);
+        let counted = checks::situations(self.spec());
         RunFacts { later_phases: Some(phases), counted }
     }
 
     fn explain(&self, evidence: &Evidence) -> String {
-        let mut words = evidence.in_words(&NodeNames(&self.setup));
-        if evidence.kind() != checks::REPORTED {
-            words = self.setup.translated(words);
-        }
+        let words = evidence.in_words(&NodeNames(&self.setup));
         advice(self, evidence).map_or(words.clone(), |advice| format!("{words}.\n{advice}"))
     }
 

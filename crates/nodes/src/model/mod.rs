@@ -4,18 +4,17 @@ mod annotations;
 mod checked;
 mod liveness;
 mod options;
+mod parameters;
 mod picture;
 mod recovery;
 mod scope;
 mod shrinking;
-mod stress;
 
-use crate::claims::stress::{Revision, STRESS, Stress};
+use crate::claims::stress::STRESS;
 use crate::generate::fuzz::StepBytes;
 use crate::interface::step::{self, KINDS};
 use crate::shrink::follow::follow;
 use crate::world::Effects;
-use crate::world::epochs::EpochAccess;
 use crate::{Cluster, Fault, MessageName, Node, Nodes, Step, any_network, generate};
 use highwater_base::text::expected;
 use highwater_engine::bytes::Codec;
@@ -85,7 +84,7 @@ impl<N: Node> Model for Nodes<N> {
         let setup = &self.setup;
         Facts {
             weight: step::weight,
-            usual_length: Some(generate::lengths(setup)),
+            usual_length: Some(generate::lengths(self)),
             classes: &step::CLASSES,
             usual_bounds: N::BOUNDS,
             legend: if setup.declared.counts_from_zero {
@@ -117,20 +116,20 @@ impl<N: Node> Model for Nodes<N> {
             })
             .with(Prover {
                 explore: any_network::explore,
-                is_nightly: self.setup.is_proved_nightly,
+                is_nightly: self.search.is_proved_nightly,
             })
     }
 
     /// Only real code has a seed that a search draws, and only a model with such a claim has a stress.
     fn parameters(&self) -> Vec<Parameter<Self>> {
-        let is_real = self.setup.seeds > 0;
+        let is_real = self.search.seeds > 0;
         let scoped = |one: Parameter<Self>| {
             if is_real && one.name() == "system_seed" { one.of(Scope::Drawn) } else { one }
         };
-        let stress = Stress::parameter(&self.setup);
-        let revision = self.setup.has_writes.then(Revision::parameter);
-        let fencing = self.setup.declares_fencing.map(|_| EpochAccess::parameter());
-        let restarts = N::counts_restarts().then(crate::Hosted::restarts_parameter);
+        let stress = parameters::stress(&self.claims);
+        let revision = self.setup.has_writes.then(parameters::revision);
+        let fencing = self.claims.declares_fencing.map(|_| parameters::further_epochs());
+        let restarts = N::counts_restarts().then(parameters::restarts);
         let usual = Self::common_parameters().into_iter().map(scoped);
         usual.chain(stress).chain(revision).chain(fencing).chain(restarts).collect()
     }
@@ -141,8 +140,8 @@ impl<N: Node> Model for Nodes<N> {
 
     fn complete(&mut self) -> Result<(), BadParameter> {
         check_parameters(self)?;
-        if let Some(claim) = self.setup.stress.lacks(&self.setup) {
-            let why = self.setup.translated(format!("that needs {}", claim.in_words()));
+        if let Some(claim) = self.claims.stress().lacks(self.spec()) {
+            let why = format!("that needs {}", claim.in_words(&self.setup));
             return Err(BadParameter::new(STRESS, why));
         }
         if self.setup.faults.has(Fault::LossesInTurn) && self.setup.log.is_none() {
@@ -218,15 +217,15 @@ impl<N: Node> Model for Nodes<N> {
 
     fn symmetries(&self) -> Result<Vec<Renaming>, String> {
         let setup = &self.setup;
-        if !setup.renames_nodes && setup.renamed_values == 0 {
-            let why =
-                setup.translated("does not declare a symmetry; call `Nodes::symmetric`".into());
+        if !self.search.renames_nodes && setup.renamed_values == 0 {
+            let why = "does not declare a symmetry; call `Nodes::symmetric`";
             return Err(format!("{} {why}", self.name()));
         }
         let symmetry = Symmetry::nodes(setup.nodes).and_values(setup.renamed_values);
         let mut renamings = symmetry.renamings(self.name())?;
         let unchanged = Renaming::identity(setup.nodes).numbers()[0];
-        renamings.retain(|renaming| setup.renames_nodes || renaming.numbers()[0] == unchanged);
+        renamings
+            .retain(|renaming| self.search.renames_nodes || renaming.numbers()[0] == unchanged);
         Ok(renamings)
     }
 

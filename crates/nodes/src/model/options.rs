@@ -52,7 +52,7 @@ impl<N: Node> Nodes<N> {
     /// [`OptionEffects::ignores`].
     pub(crate) fn ignores_option(&self, parameter: &str) -> Option<&'static str> {
         if parameter == STRESS {
-            return self.setup.stress.lacks_fault(&self.setup);
+            return self.claims.stress().lacks_fault(self.spec());
         }
         if parameter != "faults" {
             return None;

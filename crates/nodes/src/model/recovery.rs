@@ -81,26 +81,31 @@ impl<'p, 'l, N: Node> Checking<'p, 'l, N> {
 
     /// Returns the limit that has ended it, if one has.
     pub(super) fn recover(mut self) -> Option<&'static str> {
-        match progress::recover(self.model.simulator(), &mut self) {
+        match progress::recover(self.model.spec(), &mut self) {
             Ok(recovered) => {
                 self.note_unjudged(Unjudged::of(&recovered));
-                progress::conclude(&recovered, &mut self.ghost.checks, self.findings);
+                progress::conclude(
+                    &self.model.setup,
+                    &recovered,
+                    &mut self.ghost.checks,
+                    self.findings,
+                );
                 None
             }
             Err(halt) => {
-                let has_stress = self.model.setup.stress != Stress::None;
+                let has_stress = self.model.claims.stress() != Stress::None;
                 if matches!(halt, Halt::NoSteps | Halt::LongTimeout)
                     || halt == Halt::NoNumbers && has_stress
                 {
                     self.ghost.checks.give_up_recovery(self.findings);
                 }
-                halt.limit(&self.model.setup)
+                halt.limit(self.model.spec())
             }
         }
     }
 
     fn note_unjudged(&mut self, unjudged: Unjudged) {
-        for (counter, remedy) in unjudged.remedies(&self.model.setup) {
+        for (counter, remedy) in unjudged.remedies(self.model.spec()) {
             self.phase.note_remedy(counter, remedy);
         }
         if self.ghost.checks.checks_recovery() {

@@ -25,7 +25,7 @@ pub(super) fn shrinking<N: Node>() -> Shrinking<Nodes<N>> {
 fn complexity<N: Node>(model: &Nodes<N>, steps: &[Step]) -> u64 {
     model.setup.nodes as u64
         + model.changed_options().len() as u64
-        + model.setup.stress.complexity()
+        + model.claims.stress().complexity()
         + steps.iter().map(simplify::complexity).sum::<u64>()
 }
 
@@ -39,9 +39,9 @@ fn merged(first: &Step, second: &Step) -> Option<Step> {
 /// Never goes below the smallest size that the user allows: with fewer nodes, most protocols fail trivially.
 fn simpler_models<N: Node>(model: &Nodes<N>) -> Vec<Nodes<N>> {
     let mut simpler = Vec::new();
-    for stress in model.setup.stress.simpler(&model.setup) {
+    for stress in model.claims.stress().simpler(model.spec()) {
         let mut other = model.clone();
-        other.setup.stress = stress;
+        other.set_stress(stress);
         simpler.push(other);
     }
     let is_valid = |it: &Nodes<N>| N::check_config(&it.config, it.setup.nodes).is_ok();
@@ -55,7 +55,7 @@ fn simpler_models<N: Node>(model: &Nodes<N>) -> Vec<Nodes<N>> {
 }
 
 fn parts<N: Node>(model: &Nodes<N>) -> usize {
-    simplify::READS_MAX + model.setup.fewest.map_or(0, |_| model.setup.nodes.pow(2))
+    simplify::READS_MAX + model.search.fewest.map_or(0, |_| model.setup.nodes.pow(2))
 }
 
 /// Shrinking removes a read, or two nodes at once, because removing one may leave the majority as it is.
@@ -69,7 +69,7 @@ fn without_part<N: Node>(
     };
     let mut other = model.clone();
     let pair = [pair / model.setup.nodes, pair % model.setup.nodes];
-    let steps = simplify::without_nodes(&mut other.setup, steps, pair)?;
+    let steps = simplify::without_nodes(&mut other.setup, model.search.fewest?, steps, pair)?;
     N::check_config(&other.config, other.setup.nodes).ok()?;
     Some((other, steps))
 }

@@ -3,10 +3,16 @@
 use super::{Recovered, Verdict};
 use crate::checks::{Checks, Situation, Situations};
 use crate::claims::stress::{NodeFault, Stress, Workload};
+use crate::world::setup::Setup;
 use highwater_engine::vocabulary::Claim;
 use highwater_invariants::{Evidence, Findings};
 
-pub(crate) fn conclude(recovered: &Recovered, checks: &mut Checks, findings: &mut Findings) {
+pub(crate) fn conclude(
+    setup: &Setup,
+    recovered: &Recovered,
+    checks: &mut Checks,
+    findings: &mut Findings,
+) {
     let end = &recovered.end;
     if checks.checks_recovery()
         && let Some(situations) = checks.situations_mut()
@@ -17,7 +23,7 @@ pub(crate) fn conclude(recovered: &Recovered, checks: &mut Checks, findings: &mu
         let (kind, words) = stall.evidence(end.ticks, end.missing_service());
         Evidence::told(kind, words)
     });
-    checks.end_recovery(end, stall, recovered.unjudged(), findings);
+    checks.end_recovery(setup, end, stall, recovered.unjudged(), findings);
 }
 
 /// Counts a stress once: as a test of its claims, or under its reason.

@@ -28,17 +28,14 @@ pub(crate) use judge::{Bounds, Recovered, Stall, Verdict};
 pub(crate) use unjudged::Unjudged;
 
 use crate::checks::RecoveryEnd;
-use crate::world::Simulator;
+use crate::claims::Spec;
 use driver::{Driver, Outage};
 use judge::{changes_voters, given_up, stuck};
 use scripts::Recovery;
 
 /// Plays the recovery of a run, with its stress.
-pub(crate) fn recover(
-    simulator: Simulator<'_>,
-    executor: &mut dyn Executor,
-) -> Result<Recovered, Halt> {
-    play(&mut Driver::new(simulator, executor))
+pub(crate) fn recover(spec: Spec<'_>, executor: &mut dyn Executor) -> Result<Recovered, Halt> {
+    play(&mut Driver::new(spec, executor))
 }
 
 fn play(driver: &mut Driver<'_>) -> Result<Recovered, Halt> {
@@ -47,7 +44,7 @@ fn play(driver: &mut Driver<'_>) -> Result<Recovered, Halt> {
         return Ok(Recovered::default());
     }
     let mut recovery = Recovery::default();
-    let (verdict, outage) = match simulator.stress.case() {
+    let (verdict, outage) = match driver.claims.stress().case() {
         Some(case) => case::play(driver, &mut recovery, case)?,
         None => (scripts::play(driver, &mut recovery)?, Outage::default()),
     };
@@ -66,7 +63,7 @@ fn play(driver: &mut Driver<'_>) -> Result<Recovered, Halt> {
     };
     Ok(Recovered {
         end,
-        stress: simulator.stress,
+        stress: driver.claims.stress(),
         timeout: recovery.timeout,
         outage,
         verdict: Some(verdict),

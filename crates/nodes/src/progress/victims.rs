@@ -10,7 +10,7 @@ use highwater_engine::collections::Set;
 pub(super) fn can_spare(driver: &mut Driver<'_>, node: Id) -> bool {
     let out = driver.outage().nodes() | [node].into();
     out.len() < driver.simulator.nodes
-        && (driver.simulator.stress.goes_below_minimum()
+        && (driver.claims.stress().goes_below_minimum()
             || Voters::observe(driver).are_enough_without(driver, out))
 }
 

@@ -63,9 +63,10 @@ pub(crate) fn without_read(steps: &[Step], read: usize) -> Option<Vec<Step>> {
 }
 
 /// Removes two nodes, or one if they are equal; the last nodes take their numbers. `None` unless the later node comes
-/// first, and enough are left.
+/// first, and `fewest` are left.
 pub(crate) fn without_nodes(
     setup: &mut Setup,
+    fewest: usize,
     steps: &[Step],
     [later, earlier]: [usize; 2],
 ) -> Option<Vec<Step>> {
@@ -73,7 +74,7 @@ pub(crate) fn without_nodes(
     (earlier <= later && later < setup.nodes).then_some(())?;
     for node in [later].into_iter().chain((earlier < later).then_some(earlier)) {
         setup.nodes -= 1;
-        (setup.nodes >= setup.fewest?).then_some(())?;
+        (setup.nodes >= fewest).then_some(())?;
         for step in &mut steps {
             step.swap_nodes([node, setup.nodes].map(Id::new));
         }

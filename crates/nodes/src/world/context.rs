@@ -46,7 +46,7 @@ pub(crate) struct Effects {
     pub has_saved: bool,
     /// The invariants that a program has checked itself, each with its violation.
     pub checks: Vec<(highwater_invariants::PropertyId, Option<String>)>,
-    /// The further epochs of the node before the step, once [`World::note_epochs`](super::World::note_epochs) has run.
+    /// The further epochs of the node before the step, if the checks have noted them.
     pub known: Option<highwater_invariants::distributed::Known>,
 }
 

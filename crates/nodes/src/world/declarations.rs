@@ -1,6 +1,7 @@
 //! Nodes in another process declare at run time what a Rust node declares in constants.
 
 use crate::Action;
+use crate::interface::call::Call;
 use std::any::Any;
 use std::ops::RangeInclusive;
 
@@ -28,7 +29,7 @@ pub struct Hosted {
     /// Whether a message's epoch 0 may mean "no epoch". It is then ignored until that kind of message has had another.
     pub is_zero_ambiguous: bool,
     /// The Rust calls in hints, each with its replacement.
-    pub wording: &'static [(&'static str, &'static str)],
+    pub wording: &'static [(Call, &'static str)],
     /// Whether a running node ignores a change of its rules.
     pub keeps_rules: bool,
     /// The coverage features of a node's last step, as digests.

@@ -8,7 +8,6 @@ pub(crate) mod declarations;
 pub(crate) mod disk;
 mod disk_faults;
 mod down_log;
-pub(crate) mod epochs;
 mod hints;
 mod identity;
 mod input;

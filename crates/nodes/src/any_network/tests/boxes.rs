@@ -30,7 +30,7 @@ fn boxed<N: Node, T>(
     if !boxes::can_prove(&*subject, &budget) {
         return Err(Stop::Limit(""));
     }
-    let mut search = Search::new(model.simulator(), &mut *subject, &budget, &within_states)?;
+    let mut search = Search::new(model.spec(), &mut *subject, &budget, &within_states)?;
     let (boxes, coverage) = boxes::prove(&mut search.space, &mut tracked)?;
     then(&mut search, &boxes, coverage)
 }
@@ -220,7 +220,7 @@ impl LogNode for Gossip {
 
 fn model(habits: &[&str]) -> Nodes<Gossip> {
     let mut model = Nodes::new(2, Habits::default()).with_log_invariants();
-    model.setup.counted_situations = situation_bits(model.simulator());
+    model.claims.counted_situations = situation_bits(model.spec());
     habits.iter().fold(model, |model, habit| with_rule(&model, habit).unwrap())
 }
 

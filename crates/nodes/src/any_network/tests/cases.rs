@@ -278,7 +278,7 @@ fn a_configuration_that_changes_a_rule_is_refused() {
 #[test]
 fn runs_of_each_configuration_draw_their_seeds() {
     let mut model = model(&[]).with_configurations(&[(2, |_| ())]);
-    model.setup.seeds = 1000;
+    model.search.seeds = 1000;
     let source = crate::generate::sequences().source(&model, &SequenceOptions::default());
     let mut setups = (0..20).map(|it| source.draw(0, it, Vec::new()).model.setup);
     assert!(setups.any(|it| it.nodes == 2 && it.seed != model.setup.seed));

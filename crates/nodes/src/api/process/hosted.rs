@@ -4,7 +4,6 @@ use crate::interface::faults::Attribute;
 use crate::world::declarations::{Draw, Hosted};
 use crate::world::setup::Role;
 use crate::{Fault, Io, Node, Nodes};
-use highwater_engine::model::{Parameter, Scope};
 
 impl Hosted {
     /// Applies the description to a model that is otherwise complete.
@@ -18,8 +17,8 @@ impl Hosted {
             log.epoch = self.epoch.unwrap_or(log.epoch);
             log.is_zero_ambiguous = self.is_zero_ambiguous;
         }
-        setup.lengths = self.lengths.clone().unwrap_or(N::LENGTHS);
-        setup.seeds = self.seeds;
+        model.search.lengths = self.lengths.clone().unwrap_or(N::LENGTHS);
+        model.search.seeds = self.seeds;
         setup.is_hosted = true;
         // The leak is bounded, because a process runs only one program.
         setup.declared = Box::leak(Box::new(self));
@@ -63,24 +62,9 @@ impl Hosted {
         if io.context.setup.counts_restarts { io.nonce() } else { 0 }
     }
 
-    /// Programs derive random numbers from that count. Messages may contain them, so even a regression test keeps its value.
-    pub(crate) fn restarts_parameter<N: Node>() -> Parameter<Nodes<N>> {
-        let parameter = Parameter::new(
-            "counts_restarts",
-            "Whether a restarted node gets new random numbers",
-            |model: &Nodes<N>| model.setup.counts_restarts.into(),
-            |model, value| {
-                model.setup.counts_restarts = value.as_bool().ok_or("give true or false")?;
-                Ok(())
-            },
-        );
-        parameter.of(Scope::Files).quiet()
-    }
-
     /// Whether this run ends with steady writes, or with a case of [`Nodes::responsive`].
     pub fn ends_under_load<N: Node>(io: &Io<'_, N>) -> bool {
-        let stress = io.context.setup.stress;
-        stress == crate::claims::stress::Stress::Load || stress.case().is_some()
+        io.context.setup.ends_under_load
     }
 
     /// Whether a report shows this step.
@@ -96,8 +80,8 @@ impl Hosted {
     /// Makes the present faults the model's defaults. `list` is the text by which the program has changed them.
     pub fn declare_faults<N: Node>(model: &mut Nodes<N>, list: &str) {
         let is_whole = !list.is_empty() && !list.trim_start().starts_with(['+', '-']);
-        model.setup.states_controller_fault = is_whole || list.contains(Fault::Controller.name());
-        model.setup.declared_faults = model.setup.faults;
+        model.claims.states_controller_fault = is_whole || list.contains(Fault::Controller.name());
+        model.claims.declared_faults = model.setup.faults;
     }
 
     /// Whether the messages of a link can arrive in any order.

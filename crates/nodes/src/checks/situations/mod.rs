@@ -11,9 +11,10 @@ pub(crate) use table::{
 use crate::checks::RecoveryEnd;
 use crate::checks::logs::Logs;
 use crate::checks::summary::{NodeSummary, Summaries};
+use crate::claims::Spec;
 use crate::interface::step;
 use crate::world::setup::Setup;
-use crate::world::{Effects, Simulator, World};
+use crate::world::{Effects, World};
 use crate::{Fault, Id, Step};
 use commands::Commands;
 use highwater_engine::collections::Set;
@@ -60,7 +61,7 @@ impl Situations {
         Self { elections: (logs.and_then(|it| it.epoch), 0), ..Self::default() }
     }
 
-    pub(crate) fn count(&self, simulator: Simulator<'_>, counts: &mut [u64]) {
+    pub(crate) fn count(&self, Spec { simulator, claims }: Spec<'_>, counts: &mut [u64]) {
         let own = (0..simulator.declared.situations.len()).map(|bit| self.own >> bit);
         let mut reached = self.reached;
         if !self.is_over {
@@ -72,8 +73,7 @@ impl Situations {
                 reached |= 1 << situation as u32;
             }
         }
-        let counted =
-            (0..SITUATIONS.len()).filter(|bit| simulator.counted_situations >> bit & 1 == 1);
+        let counted = (0..SITUATIONS.len()).filter(|bit| claims.counted_situations >> bit & 1 == 1);
         let faults = Fault::all().map(|it| u64::from(self.faults) >> it as u32);
         let all = counted.map(|bit| reached >> bit).chain(own).chain(faults);
         for (bits, count) in all.chain(self.commands.bits(&simulator)).zip(counts) {

@@ -2,11 +2,9 @@
 
 use super::commands;
 use crate::Fault;
-use crate::claims::Reason;
 use crate::claims::effort::Effort;
+use crate::claims::{Part, Reason, Spec};
 use crate::interface::faults::Attribute;
-use crate::world::Simulator;
-use crate::world::setup::Part;
 use highwater_base::text::lasting;
 use highwater_engine::test_scope::{
     COMMANDS_GIVEN, COMMANDS_WITH_EFFECT, FAULTS_HAPPENED, KindOfTests,
@@ -29,7 +27,7 @@ macro_rules! situations {
         /// The counter of each [`Situation`].
         pub(crate) const SITUATIONS: [&str; COUNT] = [$($counter),*];
 
-        const APPLIES: [fn(Simulator<'_>) -> bool; COUNT] = [$($applies),*];
+        const APPLIES: [fn(Spec<'_>) -> bool; COUNT] = [$($applies),*];
     };
 }
 
@@ -39,9 +37,9 @@ pub(crate) const OPEN_CHANGE: &str = "not_judged.a change of voters that had not
 situations! {
     // These come first, because a check is untested without them, and a report names only the first few.
     StaleControllerEpoch: "situations.a message with a stale controller epoch arrives",
-        |model| model.fencing.is_some() && model.checks(Part::ControllerEpoch);
+        |spec| spec.claims.fencing.is_some() && spec.claims.checks(Part::ControllerEpoch);
     StaleBrokerEpoch: "situations.a message with a stale broker epoch arrives",
-        |model| model.fencing.is_some() && model.checks(Part::BrokerEpochs);
+        |spec| spec.claims.fencing.is_some() && spec.claims.checks(Part::BrokerEpochs);
     MessageBeforeRestart: "situations.a message from before a restart arrives",
         |_| true;
     CrashWithRequest: "situations.a node crashes while a request is open",
@@ -49,29 +47,29 @@ situations! {
     AllDown: "situations.all nodes are down at once",
         |_| true;
     MessageOfEarlierEpoch: "situations.a message from an earlier epoch arrives",
-        |model| model.log.is_some();
+        |spec| spec.log.is_some();
     TwoLeaders: "situations.two nodes lead at once",
-        |model| model.log.is_some();
+        |spec| spec.log.is_some();
     RequestAtDeposedLeader: "situations.a request at a deposed leader, after a later commit",
-        |model| model.log.is_some();
+        |spec| spec.log.is_some();
     CrashInElection: "situations.a node crashes during an election",
-        |model| model.log.is_some();
+        |spec| spec.log.is_some();
     CrashOfLeaderWithUncommitted: "situations.a leader crashes with uncommitted entries",
-        |model| model.log.is_some();
+        |spec| spec.log.is_some();
     Truncation: "situations.a running node truncates its log",
-        |model| model.log.is_some();
+        |spec| spec.log.is_some();
     CommitInLaterEpoch: "situations.entries are committed in two epochs",
-        |model| model.log.is_some();
+        |spec| spec.log.is_some();
     CatchUpBySnapshot: "situations.a node catches up by a snapshot",
-        |model| if model.state_machine.is_some() { model.log.is_some() } else { model.sends_snapshots };
+        |spec| if spec.claims.state_machine.is_some() { spec.log.is_some() } else { spec.claims.sends_snapshots };
     RestartFromSnapshot: "situations.a node restarts from a snapshot",
-        |model| model.log.is_some() && model.state_machine.is_some();
+        |spec| spec.log.is_some() && spec.claims.state_machine.is_some();
     CommitWhileVotersDiffer: "situations.a commit while nodes know different voters",
-        |model| model.log.is_some() && model.state_machine.is_some();
+        |spec| spec.log.is_some() && spec.claims.state_machine.is_some();
     BeyondLimits: "situations.recovery is not checked: too few intact voters remain",
-        |model| model.log.is_some() && model.state_machine.is_some();
+        |spec| spec.log.is_some() && spec.claims.state_machine.is_some();
     MinutePasses: "situations.a minute passes on the clocks",
-        |model| model.drift().is_some();
+        |spec| spec.simulator.drift().is_some();
     UnjudgedService: "not_judged.service in recovery, because a change of voters left too few intact ones",
         |_| true;
     UnjudgedCatchUp: "not_judged.the catch-up of a node that stopped over damaged data",
@@ -79,83 +77,83 @@ situations! {
     UnjudgedWhileDown: "not_judged.service while nodes are down, because further nodes became unfit",
         |_| true;
     WithoutRecovery: "not_judged.recovery, which most guided runs leave out to save time",
-        |model| Effort::of(&model).skips_recovery;
+        |spec| Effort::of(&spec).skips_recovery;
     LostDisk: "claimed_faults.lose_disk",
-        |model| model.faults.has(Fault::LoseDisk);
+        |spec| spec.faults.has(Fault::LoseDisk);
     ControllerFault: "claimed_faults.controller",
-        |model| model.faults.has(Fault::Controller);
+        |spec| spec.faults.has(Fault::Controller);
     TornWrite: "claimed_faults.torn_write",
-        |model| model.faults.has(Fault::TornWrite);
+        |spec| spec.faults.has(Fault::TornWrite);
     Corruption: "claimed_faults.corruption",
-        |model| model.faults.has(Fault::Corruption);
+        |spec| spec.faults.has(Fault::Corruption);
     IoError: "claimed_faults.io_error",
-        |model| model.faults.has(Fault::IoError);
+        |spec| spec.faults.has(Fault::IoError);
     LossAfterRepair: "situations.a node loses data after another is repaired",
-        |model| model.faults.has(Fault::LossesInTurn);
+        |spec| spec.faults.has(Fault::LossesInTurn);
     ClockReset: "situations.a clock begins anew",
-        |model| model.faults.has(Fault::ClockReset) && model.drift().is_some();
+        |spec| spec.faults.has(Fault::ClockReset) && spec.simulator.drift().is_some();
     Load: Claim::Load.counter(),
-        |model| model.tests_load();
+        |spec| spec.claims.tests_load();
     LongLoad: "not_judged.load for longer than 1,024 ticks, although a timer needs that",
-        |model| model.tests_load();
+        |spec| spec.claims.tests_load();
     Failover: Claim::Failover.counter(),
-        |model| model.fails_over;
+        |spec| spec.claims.fails_over;
     TooFewLeft: Claim::NO_FAILOVER,
-        |model| model.fails_over;
+        |spec| spec.claims.fails_over;
     NotWhole: "not_judged.load or failover, because the cluster did not stay whole",
-        |model| model.serves_under_load || model.fails_over;
+        |spec| spec.claims.serves_under_load || spec.claims.fails_over;
     IdleTimer: "not_judged.load that outlasts a long, idle timer (give --stress load)",
-        |model| model.serves_under_load && Effort::of(&model).skips_idle_timers;
+        |spec| spec.claims.serves_under_load && Effort::of(&spec).skips_idle_timers;
     Responsive: Claim::Responsive.counter(),
-        |model| model.is_responsive;
+        |spec| spec.claims.is_responsive;
     EarlierRequests: Claim::EarlierRequests.counter(),
-        |model| model.answers_every_request;
+        |spec| spec.claims.answers_every_request;
     ServedInOutage: "situations.clients are served while a fault lasts",
-        |model| model.is_responsive;
+        |spec| spec.claims.is_responsive;
     ServedOneWay: "situations.clients are served despite a one-way fault",
-        |model| model.survives_one_way_faults;
+        |spec| spec.claims.survives_one_way_faults;
     TooFewHealthy: "not_judged.the success of requests, because the healthy nodes were too few or not electable",
-        |model| model.is_responsive;
+        |spec| spec.claims.is_responsive;
     LongWindow: "not_judged.steady clients that outlast the longest timer",
-        |model| model.is_responsive;
+        |spec| spec.claims.is_responsive;
     Backlog: "not_judged.service while a node is paused, because too many messages waited for it",
-        |model| model.is_responsive;
+        |spec| spec.claims.is_responsive;
     RestartedLeads: "situations.a restarted node leads",
-        |model| model.log.is_some();
+        |spec| spec.log.is_some();
     RestartedJoins: "situations.a restarted node joins the ISR",
-        |model| model.log.is_some() && model.controller.is_some();
+        |spec| spec.log.is_some() && spec.controller.is_some();
     OneWayLeader: "not_judged.the success of requests, because a node with a one-way fault may lead",
-        |model| model.survives_one_way_faults || !model.checks(Part::DeafLeaders);
+        |spec| spec.claims.survives_one_way_faults || !spec.claims.checks(Part::DeafLeaders);
     Damaged: "not_judged.a damaged node, because some node was absent",
-        |model| model.is_responsive;
+        |spec| spec.claims.is_responsive;
     NotRecovered: "not_judged.a case, because the recovery among its events did not end",
-        |model| model.is_responsive;
+        |spec| spec.claims.is_responsive;
     Saturated: "not_judged.steady clients, because they kept pausing for a trailing replica",
-        |model| model.is_responsive;
+        |spec| spec.claims.is_responsive;
     ServedWithLatency: "situations.clients are served while messages take several ticks",
-        |model| model.latency > Some(1);
+        |spec| spec.claims.latency > Some(1);
     NotDelayed: "situations.a slow follower delays no client",
-        |model| model.survives_slow_followers;
+        |spec| spec.claims.survives_slow_followers;
     SlowLeader: "not_judged.the success of requests, because a slow node may lead",
-        |model| model.survives_slow_followers;
+        |spec| spec.claims.survives_slow_followers;
     NotCompared: "not_judged.waits beside a slow follower, because the runs were too long or the twin did not serve",
-        |model| model.survives_slow_followers;
+        |spec| spec.claims.survives_slow_followers;
     SuspectedStall: "not_judged.a likely stall under load; to see it, shorten the timers or state a shorter longest timeout",
-        |model| model.is_responsive || model.serves_under_load;
+        |spec| spec.claims.is_responsive || spec.claims.serves_under_load;
     ServedDespiteLink: "situations.clients are served despite a broken link",
-        |model| model.survives(Part::BrokenLinks);
+        |spec| spec.claims.survives(Part::BrokenLinks);
     ServedDespiteDeafness: "situations.clients are served despite a deaf leader",
-        |model| model.survives(Part::DeafLeaders);
+        |spec| spec.claims.survives(Part::DeafLeaders);
     ServedDespiteDisk: "situations.clients are served despite a hung disk",
-        |model| model.survives(Part::HungDisks);
+        |spec| spec.claims.survives(Part::HungDisks);
     IdleDisk: "not_judged.a hung disk, because its node set no timer of 0 ticks",
-        |model| model.is_responsive && model.checks(Part::HungDisks);
+        |spec| spec.claims.is_responsive && spec.claims.checks(Part::HungDisks);
     NoVictim: "not_judged.a gray failure, because it fitted no node that could be spared",
-        |model| model.is_responsive;
+        |spec| spec.claims.is_responsive;
     OpenChange: OPEN_CHANGE,
-        |model| model.log.is_some();
+        |spec| spec.log.is_some();
     JudgedLoad: "judged.loads with writes",
-        |model| model.is_responsive;
+        |spec| spec.claims.is_responsive;
 }
 
 /// Tests of a claim that no others can stand in for: a name, the counter of those that were judged, and their limits.
@@ -177,8 +175,8 @@ pub(crate) fn is_limit(reason: Reason) -> bool {
 }
 
 /// The kinds of tests that a model's claims get.
-pub(crate) fn kinds_of_tests(simulator: Simulator<'_>) -> Vec<KindOfTests> {
-    let kinds = KINDS_OF_TESTS.iter().filter(|(_, judged, _)| APPLIES[*judged as usize](simulator));
+pub(crate) fn kinds_of_tests(spec: Spec<'_>) -> Vec<KindOfTests> {
+    let kinds = KINDS_OF_TESTS.iter().filter(|(_, judged, _)| APPLIES[*judged as usize](spec));
     let kinds = kinds.map(|&(name, judged, limits)| KindOfTests {
         name: name.into(),
         judged: SITUATIONS[judged as usize].into(),
@@ -259,47 +257,39 @@ const OF_PROOFS: u64 = ((1 << Situation::BeyondLimits as u32) - 1)
     | 1 << Situation::RestartedJoins as u32;
 
 /// The indices into [`SITUATIONS`] that apply to a model.
-fn numbers(simulator: Simulator<'_>) -> impl Iterator<Item = usize> {
-    (0..COUNT).filter(move |&number| APPLIES[number](simulator))
+fn numbers(spec: Spec<'_>) -> impl Iterator<Item = usize> {
+    (0..COUNT).filter(move |&number| APPLIES[number](spec))
 }
 
 /// A bit for each of [`numbers`].
-pub(crate) fn situation_bits(simulator: Simulator<'_>) -> u64 {
-    numbers(simulator).map(|number| 1 << number).sum()
+pub(crate) fn situation_bits(spec: Spec<'_>) -> u64 {
+    numbers(spec).map(|number| 1 << number).sum()
 }
 
 /// The situations that a proof can reach, each after its bit in [`super::Situations::take`].
-pub(crate) fn situations_of_proofs(simulator: Simulator<'_>) -> Vec<(usize, &'static str)> {
-    let built_in = numbers(simulator).filter(|bit| OF_PROOFS >> bit & 1 == 1);
+pub(crate) fn situations_of_proofs(spec: Spec<'_>) -> Vec<(usize, &'static str)> {
+    let built_in = numbers(spec).filter(|bit| OF_PROOFS >> bit & 1 == 1);
     let built_in = built_in.filter_map(|bit| Some((bit, SITUATIONS[bit].split_once('.')?.1)));
-    let late =
-        simulator.log.map(|_| (LATE_TRUNCATION, "a node truncates its log after two elections"));
-    built_in
-        .chain(late)
-        .chain((64..).zip(simulator.declared.situations.iter().map(|it| it.1)))
-        .collect()
+    let late = spec.log.map(|_| (LATE_TRUNCATION, "a node truncates its log after two elections"));
+    built_in.chain(late).chain((64..).zip(spec.declared.situations.iter().map(|it| it.1))).collect()
 }
 
 /// The counters of a model.
-pub(crate) fn situations(simulator: Simulator<'_>) -> &'static [&'static str] {
+pub(crate) fn situations(spec: Spec<'_>) -> &'static [&'static str] {
     // The engines need static lists. A process has only a few different ones.
     type Key = (u64, usize, Vec<&'static str>);
     static LISTS: Mutex<BTreeMap<Key, &[&str]>> = Mutex::new(BTreeMap::new());
-    let own = simulator.declared.situations.iter();
-    let key = (situation_bits(simulator), own.len(), commands::counted(&simulator).collect());
+    let own = spec.declared.situations.iter();
+    let key = (situation_bits(spec), own.len(), commands::counted(&spec).collect());
     let list = || {
         let own = own.map(|(_, name)| format!("situations.{name}"));
         let faults = Fault::all().map(|it| format!("{FAULTS_HAPPENED}.{}", it.in_words()));
         let commands = [COMMANDS_GIVEN, COMMANDS_WITH_EFFECT].into_iter().flat_map(|group| {
             // A dot would begin a further group.
-            commands::counted(&simulator).map(move |it| format!("{group}.{}", it.replace('.', "_")))
+            commands::counted(&spec).map(move |it| format!("{group}.{}", it.replace('.', "_")))
         });
         let further = own.chain(faults).chain(commands).map(lasting);
-        &*numbers(simulator)
-            .map(|number| SITUATIONS[number])
-            .chain(further)
-            .collect::<Vec<_>>()
-            .leak()
+        &*numbers(spec).map(|number| SITUATIONS[number]).chain(further).collect::<Vec<_>>().leak()
     };
     LISTS.lock().unwrap_or_else(PoisonError::into_inner).entry(key).or_insert_with(list)
 }

@@ -22,14 +22,14 @@ pub(super) fn split(input: &[u8]) -> (&[u8], &[u8]) {
 
 /// Whether the inputs of a model have a header.
 pub(super) fn is_used<N: Node>(model: &Nodes<N>) -> bool {
-    model.setup.fuzzes_parameters || model.setup.fails_controller_by_default()
+    model.search.fuzzes_parameters || model.claims.fails_controller_by_default()
 }
 
 /// The model of an input that names no parameter. A failure of the controller would shift the meaning of its bytes, so
 /// it has that only if the model or an option asks for it.
 fn plain<N: Node>(model: &Nodes<N>) -> Cow<'_, Nodes<N>> {
     let mut plain = Cow::Borrowed(model);
-    if model.setup.fails_controller_by_default() && !model.fixed.contains("faults") {
+    if model.claims.fails_controller_by_default() && !model.fixed.contains("faults") {
         plain.to_mut().setup.faults.extend_to_controller(false);
     }
     plain
@@ -38,7 +38,7 @@ fn plain<N: Node>(model: &Nodes<N>) -> Cow<'_, Nodes<N>> {
 /// The header with the number of nodes, and with each parameter that is not at its default.
 pub(super) fn of<N: Node>(model: &Nodes<N>) -> Vec<u8> {
     let mut usual = plain(&Nodes { fixed: Fixed::NONE, ..model.at_defaults() }).into_owned();
-    usual.setup.stress = Stress::None;
+    usual.set_stress(Stress::None);
     let mut values = Map::new();
     for parameter in parameters(model) {
         let value = parameter.get(model);

@@ -63,7 +63,7 @@ impl<N: Node> Nodes<N> {
     /// mutator, since a change of single bytes could choose any value. Inputs without parameters keep their meaning.
     #[must_use]
     pub const fn with_fuzzed_parameters(mut self) -> Self {
-        self.setup.fuzzes_parameters = true;
+        self.search.fuzzes_parameters = true;
         self
     }
 
@@ -79,7 +79,7 @@ impl<N: Node> Nodes<N> {
         let target = variant(self);
         let (mut model, mut run) =
             header::read(&target, &data[..size]).unwrap_or((Cow::Borrowed(&target), &[]));
-        if self.setup.fuzzes_parameters {
+        if self.search.fuzzes_parameters {
             // The target reports a node that panics at its start.
             let draw = |dice: &mut Dice| caught(|| generate::configuration(&target, dice));
             if dice.chance(1, RECONFIGURED_ONE_IN)
@@ -89,8 +89,8 @@ impl<N: Node> Nodes<N> {
                 run = &[];
             }
             let sequence = dice.below(STRESS_SEQUENCES).into();
-            let setup = &mut model.to_mut().setup;
-            setup.stress = self.setup.stress.of_sequence(setup, &dice, sequence);
+            let stress = self.claims.stress().of_sequence(model.spec(), &dice, sequence);
+            model.to_mut().set_stress(stress);
         } else if header::is_used(self) && dice.chance(1, RECONFIGURED_ONE_IN) {
             // The input may be one whose controller never fails.
             model = Cow::Borrowed(&target);
@@ -98,7 +98,7 @@ impl<N: Node> Nodes<N> {
         }
         let header = if header::is_used(self) { header::of(&model) } else { Vec::new() };
         let mut input = split(run);
-        let longest = (*self.setup.lengths.end()).min(STEPS_MAX as u32);
+        let longest = (*self.search.lengths.end()).min(STEPS_MAX as u32);
         // Half of the longest run of a search is kept at most, and half is new.
         let kept = dice.below((input.records.len() as u32).min(longest / 2) + 1);
         input.records.truncate(kept as usize);
@@ -119,7 +119,7 @@ fn continue_run<N: Node>(
     mut dice: Dice,
 ) -> Option<()> {
     let (scenario, mut world) = played(model, prefix, &|record| draft.push(record))?;
-    let length = dice.within(&model.setup.lengths).div_ceil(2);
+    let length = dice.within(&model.search.lengths).div_ceil(2);
     let options = SequenceOptions { operations: length..=length, ..SequenceOptions::default() };
     let last = scenario.operations.last().and_then(Step::node);
     let mut next = generate::continuation(model.simulator(), &options, last, dice);

@@ -1,13 +1,13 @@
 //! Draws the cases of gray failures: a broken link or a hung disk that lasts.
 
+use crate::claims::Spec;
 use crate::claims::stress::{Event, Link, NodeFault, Target};
-use crate::world::setup::Setup;
 use highwater_base::dice::Dice;
 
 /// The gray failures that a model claims, and that can happen in it. Those of the leader stall the most protocols, so
 /// they come first.
-pub(super) fn faults(setup: &Setup) -> Vec<Event> {
-    if !setup.survives_gray_failures {
+pub(super) fn faults(spec: Spec<'_>) -> Vec<Event> {
+    if !spec.claims.survives_gray_failures {
         return Vec::new();
     }
     let of_nodes = [
@@ -17,7 +17,7 @@ pub(super) fn faults(setup: &Setup) -> Vec<Event> {
         Event::Hit(Target::Follower, NodeFault::HungDisk),
     ];
     let links = Link::NAMED.map(|(_, link)| Event::Cut(link));
-    of_nodes.into_iter().chain(links).filter(|it| it.is_possible(setup)).collect()
+    of_nodes.into_iter().chain(links).filter(|it| it.is_possible(spec)).collect()
 }
 
 /// Draws the events around a gray failure. A case that is `plain` has it in a whole cluster, where nothing exempts it.

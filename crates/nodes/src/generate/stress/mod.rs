@@ -5,7 +5,7 @@ mod gray;
 use crate::Fault;
 use crate::claims::effort::Effort;
 use crate::claims::stress::{Case, Event, Latency, NodeFault, Spread, Stress, Target, Workload};
-use crate::world::setup::{Part, Setup};
+use crate::claims::{Part, Spec};
 use highwater_base::dice::Dice;
 
 /// The first run of each period that may have a script.
@@ -31,11 +31,11 @@ const LATENCY_PERIOD: u64 = 11;
 
 impl Stress {
     /// The stress of a sequence, given the model's. It takes nothing from `rng`, so the run's steps stay the same.
-    pub(crate) fn of_sequence(self, setup: &Setup, rng: &Dice, index: u64) -> Self {
+    pub(crate) fn of_sequence(self, spec: Spec<'_>, rng: &Dice, index: u64) -> Self {
         let dice = || Dice::new(rng.clone().below(u32::MAX).into(), index);
-        let drawn = |turn| Self::Case(case(setup, turn, &mut dice()));
-        let gray_faults = gray::faults(setup);
-        let gray = |turn| Self::Case(gray_case(setup, &gray_faults, turn, &mut dice()));
+        let drawn = |turn| Self::Case(case(spec, turn, &mut dice()));
+        let gray_faults = gray::faults(spec);
+        let gray = |turn| Self::Case(gray_case(spec, &gray_faults, turn, &mut dice()));
         match self {
             Self::None => {}
             Self::AnyCase if gray_faults.is_empty() => return drawn(index),
@@ -43,13 +43,13 @@ impl Stress {
             Self::AnyCase => return gray(index / 2),
             _ => return self,
         }
-        let effort = Effort::of(setup);
+        let effort = Effort::of(&spec);
         let period = effort.case_period(index);
         let stress = match Self::reserved(effort, index) {
-            Self::None if setup.answers_every_request && index % LAST_REQUEST_PERIOD == 5 => {
-                Self::Case(last_request(setup, &mut dice()))
+            Self::None if spec.claims.answers_every_request && index % LAST_REQUEST_PERIOD == 5 => {
+                Self::Case(last_request(spec, &mut dice()))
             }
-            stress if stress.lacks(setup).is_some() => Self::None,
+            stress if stress.lacks(spec).is_some() => Self::None,
             Self::AnyCase => drawn(index / period),
             stress => stress,
         };
@@ -80,29 +80,28 @@ impl Stress {
 }
 
 /// Draws case number `turn`.
-fn case(setup: &Setup, turn: u64, dice: &mut Dice) -> Case {
+fn case(spec: Spec<'_>, turn: u64, dice: &mut Dice) -> Case {
     // With reads, `lone-read` tests the catch-up without writes.
-    let is_idle =
-        !setup.has_reads && setup.must_catch_up() && turn % IDLE_PERIOD == IDLE_PERIOD - 1;
+    let is_idle = !spec.has_reads && spec.must_catch_up() && turn % IDLE_PERIOD == IDLE_PERIOD - 1;
     let is_long =
-        setup.log.is_some() && turn % Effort::of(setup).long_outage_period == FIRST_LONG_OUTAGE;
-    let workload = if is_idle { Workload::Idle } else { workload(setup, turn) };
-    let is_slow = setup.has_slow_followers() && workload.is_load() && turn % SLOW_PERIOD == 1;
+        spec.log.is_some() && turn % Effort::of(&spec).long_outage_period == FIRST_LONG_OUTAGE;
+    let workload = if is_idle { Workload::Idle } else { workload(spec, turn) };
+    let is_slow = spec.has_slow_followers() && workload.is_load() && turn % SLOW_PERIOD == 1;
     let mut events = if is_long {
         let writes = Event::Writes(dice.within(&(130..=200)) as u8);
-        outage(setup, &[writes, writes], dice)
+        outage(spec, &[writes, writes], dice)
     } else if is_idle && dice.chance(3, 4) {
         let writes = Event::Writes(dice.pick(&[1, 1, 2, 12]));
-        outage(setup, &[writes], dice)
+        outage(spec, &[writes], dice)
     } else if is_slow {
         let follower = dice.pick(&[Target::Follower, Target::OtherFollower]);
         vec![Event::Recover, Event::Hit(follower, NodeFault::Slow)]
     } else {
-        events(setup, dice)
+        events(spec, dice)
     };
-    events.retain(|it| it.is_possible(setup));
+    events.retain(|it| it.is_possible(spec));
     // A latency widens the bound beside a slow follower, so fewer such cases have one.
-    if let Some(latency) = latency(setup, turn, dice)
+    if let Some(latency) = latency(spec, turn, dice)
         && (!is_slow || dice.chance(1, 2))
     {
         events.insert(0, Event::Latency(latency));
@@ -111,35 +110,35 @@ fn case(setup: &Setup, turn: u64, dice: &mut Dice) -> Case {
 }
 
 /// Draws gray case number `turn`. The faults take turns, so that a short search has each.
-fn gray_case(setup: &Setup, faults: &[Event], turn: u64, dice: &mut Dice) -> Case {
+fn gray_case(spec: Spec<'_>, faults: &[Event], turn: u64, dice: &mut Dice) -> Case {
     let round = turn / faults.len() as u64;
     // Other stresses take some turns, and must not take the same fault in each round.
     let fault = faults[((turn + round) % faults.len() as u64) as usize];
     let mut events = gray::events(fault, round.is_multiple_of(3), dice);
-    events.retain(|it| it.is_possible(setup));
-    if let Some(latency) = latency(setup, dice.below(LATENCY_PERIOD as u32).into(), dice) {
+    events.retain(|it| it.is_possible(spec));
+    if let Some(latency) = latency(spec, dice.below(LATENCY_PERIOD as u32).into(), dice) {
         events.insert(0, Event::Latency(latency));
     }
-    Case::new(events, workload(setup, dice.below(u32::MAX).into()))
+    Case::new(events, workload(spec, dice.below(u32::MAX).into()))
 }
 
 /// Draws faults, and a request after the last.
-fn last_request(setup: &Setup, dice: &mut Dice) -> Case {
+fn last_request(spec: Spec<'_>, dice: &mut Dice) -> Case {
     use Event::{Change, Heal, Hit, Writes};
-    let mut events = if setup.log.is_some() && dice.chance(2, 3) {
+    let mut events = if spec.log.is_some() && dice.chance(2, 3) {
         // A follower returns, and fails again while it catches up.
         let away = Hit(Target::Follower, dice.pick(&[NodeFault::Down, NodeFault::CutOff]));
         let [missed, met] = [3..=12, 1..=8].map(|ticks| Writes(dice.within(&ticks) as u8));
         vec![away, Change, missed, Heal, met, away]
     } else {
-        events(setup, dice)
+        events(spec, dice)
     };
     events.push(dice.pick(&[Event::Write, Event::Write, Event::Read]));
-    Case::new(events.into_iter().filter(|it| it.is_possible(setup)), Workload::NoClients)
+    Case::new(events.into_iter().filter(|it| it.is_possible(spec)), Workload::NoClients)
 }
 
-fn latency(setup: &Setup, turn: u64, dice: &mut Dice) -> Option<Latency> {
-    let longest = setup.latency.filter(|&it| it > 1)?;
+fn latency(spec: Spec<'_>, turn: u64, dice: &mut Dice) -> Option<Latency> {
+    let longest = spec.claims.latency.filter(|&it| it > 1)?;
     let any = dice.within(&(2..=longest.into())) as u16;
     let spread = dice.pick(&[Spread::ByLink, Spread::ByMessage]);
     match turn % LATENCY_PERIOD {
@@ -153,21 +152,21 @@ fn latency(setup: &Setup, turn: u64, dice: &mut Dice) -> Option<Latency> {
 }
 
 /// A follower misses some writes, and returns.
-fn outage(setup: &Setup, writes: &[Event], dice: &mut Dice) -> Vec<Event> {
+fn outage(spec: Spec<'_>, writes: &[Event], dice: &mut Dice) -> Vec<Event> {
     let is_down =
-        !setup.faults.has(Fault::Cut) || setup.faults.has(Fault::Crash) && dice.chance(2, 3);
+        !spec.faults.has(Fault::Cut) || spec.faults.has(Fault::Crash) && dice.chance(2, 3);
     let fault =
         Event::Hit(Target::Follower, if is_down { NodeFault::Down } else { NodeFault::CutOff });
     [&[Event::Recover, fault, Event::Change], writes, &[Event::Wait(4), Event::Heal]].concat()
 }
 
-fn workload(setup: &Setup, turn: u64) -> Workload {
+fn workload(spec: Spec<'_>, turn: u64) -> Workload {
     use Workload::{
         Busy, SequentialReads, SequentialWrites, Sustained, SustainedReads, SustainedWrites,
     };
-    let all: &[_] = if !setup.checks(Part::Loads) {
-        &[SequentialWrites, SequentialReads][..=usize::from(setup.has_reads)]
-    } else if setup.has_reads {
+    let all: &[_] = if !spec.claims.checks(Part::Loads) {
+        &[SequentialWrites, SequentialReads][..=usize::from(spec.has_reads)]
+    } else if spec.has_reads {
         &[
             SequentialWrites,
             Sustained,
@@ -193,14 +192,14 @@ fn workload(setup: &Setup, turn: u64) -> Workload {
     all[(turn % all.len() as u64) as usize]
 }
 
-fn events(setup: &Setup, dice: &mut Dice) -> Vec<Event> {
+fn events(spec: Spec<'_>, dice: &mut Dice) -> Vec<Event> {
     use Event::{BelowMinimum, Change, Election, Heal, Hit, Read, Recover, Wait, Write, Writes};
     let mut events = Vec::new();
     if dice.chance(1, 5) {
         events.push(BelowMinimum);
     }
     events.extend(dice.pick(&[None, None, None, Some(Heal), Some(Recover), Some(Recover)]));
-    let [first, second] = [(); 2].map(|()| fault(setup, dice));
+    let [first, second] = [(); 2].map(|()| fault(spec, dice));
     let request = dice.pick(&[None, None, Some(Write), Some(Read)]);
     let ticks = dice.within(&(1..=40)) as u8;
     let pause =
@@ -220,16 +219,16 @@ fn events(setup: &Setup, dice: &mut Dice) -> Vec<Event> {
     events
 }
 
-fn fault(setup: &Setup, dice: &mut Dice) -> Event {
+fn fault(spec: Spec<'_>, dice: &mut Dice) -> Event {
     use NodeFault::{CutOff, Down, Paused, ReceivesOnly, Restarts, SendsOnly};
     let follower = dice.pick(&[Target::Follower, Target::OtherFollower]);
     let controller = Event::Hit(Target::Controller, Restarts);
     match dice.below(8) {
-        0 if controller.lacks_fault(setup).is_none() => controller,
-        1 | 2 if setup.survives_one_way_faults => {
+        0 if controller.lacks_fault(spec).is_none() => controller,
+        1 | 2 if spec.claims.survives_one_way_faults => {
             Event::Hit(follower, dice.pick(&[SendsOnly, SendsOnly, ReceivesOnly]))
         }
-        3 if setup.has_slow_followers() => Event::Hit(follower, NodeFault::Slow),
+        3 if spec.has_slow_followers() => Event::Hit(follower, NodeFault::Slow),
         _ => Event::Hit(
             dice.pick(&[Target::Leader, follower]),
             dice.pick(&[Down, Down, Restarts, Paused, CutOff]),

@@ -2,9 +2,8 @@
 
 use super::{Risk, Topic, limits, undeclared};
 use crate::Fault;
+use crate::claims::{Part, Spec};
 use crate::interface::call::Call;
-use crate::world::Simulator;
-use crate::world::setup::Part;
 use highwater_engine::result::Gap;
 use highwater_invariants::PropertyId;
 
@@ -18,7 +17,7 @@ struct Claim {
     /// Whether it is about safety, so that an exploration checks it too.
     is_of_safety: bool,
     /// Whether a model could make this claim, and does not.
-    is_open: fn(Simulator<'_>) -> bool,
+    is_open: fn(Spec<'_>) -> bool,
 }
 
 /// How the field `not_applicable` lists a claim.
@@ -38,7 +37,7 @@ const CLAIMS: [Claim; 11] = [
         risk: Risk::Medium,
         listing: Listing::Alone,
         is_of_safety: false,
-        is_open: |it| can_delay(it) && it.latency.is_none() && it.hosts() > 1,
+        is_open: |it| can_delay(it) && it.claims.latency.is_none() && it.hosts() > 1,
     },
     Claim {
         subject: "broken links, hung disks",
@@ -47,7 +46,7 @@ const CLAIMS: [Claim; 11] = [
         risk: Risk::Medium,
         listing: Listing::Alone,
         is_of_safety: false,
-        is_open: |it| it.is_responsive && !it.survives_gray_failures && it.nodes > 1,
+        is_open: |it| it.claims.is_responsive && !it.claims.survives_gray_failures && it.nodes > 1,
     },
     Claim {
         subject: "controller and broker epochs",
@@ -74,7 +73,7 @@ const CLAIMS: [Claim; 11] = [
         risk: Risk::Medium,
         listing: Listing::Joined,
         is_of_safety: false,
-        is_open: |it| lacks_progress(it) && !it.serves_under_load,
+        is_open: |it| lacks_progress(it) && !it.claims.serves_under_load,
     },
     Claim {
         subject: "failover",
@@ -83,7 +82,7 @@ const CLAIMS: [Claim; 11] = [
         risk: Risk::Medium,
         listing: Listing::Joined,
         is_of_safety: false,
-        is_open: |it| lacks_progress(it) && !it.fails_over && it.nodes > 1,
+        is_open: |it| lacks_progress(it) && !it.claims.fails_over && it.nodes > 1,
     },
     Claim {
         subject: "earlier requests",
@@ -92,7 +91,7 @@ const CLAIMS: [Claim; 11] = [
         risk: Risk::Low,
         listing: Listing::Joined,
         is_of_safety: false,
-        is_open: |it| it.is_responsive && !it.answers_every_request,
+        is_open: |it| it.claims.is_responsive && !it.claims.answers_every_request,
     },
     Claim {
         subject: "one-way faults",
@@ -102,8 +101,8 @@ const CLAIMS: [Claim; 11] = [
         listing: Listing::Joined,
         is_of_safety: false,
         is_open: |it| {
-            it.is_responsive
-                && !it.survives_one_way_faults
+            it.claims.is_responsive
+                && !it.claims.survives_one_way_faults
                 && it.faults.has(Fault::Cut)
                 && it.nodes > 1
         },
@@ -115,7 +114,7 @@ const CLAIMS: [Claim; 11] = [
         risk: Risk::Low,
         listing: Listing::Joined,
         is_of_safety: false,
-        is_open: |it| can_delay(it) && !it.survives_slow_followers && it.nodes > 1,
+        is_open: |it| can_delay(it) && !it.claims.survives_slow_followers && it.nodes > 1,
     },
     Claim {
         subject: "whom the controller may elect",
@@ -133,78 +132,79 @@ const CLAIMS: [Claim; 11] = [
         risk: Risk::Low,
         listing: Listing::Never,
         is_of_safety: true,
-        is_open: |it| has_controlled_log(it) && !it.refuses_below_minimum,
+        is_open: |it| has_controlled_log(it) && !it.claims.refuses_below_minimum,
     },
 ];
 
-fn lacks_progress(simulator: Simulator<'_>) -> bool {
-    simulator.has_writes && !simulator.is_responsive
+fn lacks_progress(spec: Spec<'_>) -> bool {
+    spec.has_writes && !spec.claims.is_responsive
 }
 
-fn can_delay(simulator: Simulator<'_>) -> bool {
-    simulator.is_responsive && simulator.factories.simulation.is_none()
+fn can_delay(spec: Spec<'_>) -> bool {
+    spec.claims.is_responsive && spec.simulator.factories.simulation.is_none()
 }
 
-fn has_controlled_log(simulator: Simulator<'_>) -> bool {
-    simulator.log.is_some() && simulator.controller.is_some()
+fn has_controlled_log(spec: Spec<'_>) -> bool {
+    spec.log.is_some() && spec.controller.is_some()
 }
 
 /// Whether a controller shows its assignment, and the model has neither declared nor excepted the further epochs.
-fn may_have_further_epochs(simulator: Simulator<'_>) -> bool {
-    simulator.assignment.is_some()
-        && simulator.declares_fencing.is_none()
-        && !simulator.excepts(PropertyId::StaleEpochRejection)
-        && (simulator.checks(Part::ControllerEpoch) || simulator.checks(Part::BrokerEpochs))
+fn may_have_further_epochs(spec: Spec<'_>) -> bool {
+    spec.assignment.is_some()
+        && spec.claims.declares_fencing.is_none()
+        && !spec.claims.excepts(PropertyId::StaleEpochRejection)
+        && (spec.claims.checks(Part::ControllerEpoch) || spec.claims.checks(Part::BrokerEpochs))
 }
 
 impl Claim {
-    fn remedy(&self, simulator: Simulator<'_>) -> String {
-        simulator.translated(format!("{} {}", self.verb, self.call))
+    fn remedy(&self, spec: Spec<'_>) -> String {
+        format!("{} {}", self.verb, spec.spelled(self.call))
     }
 }
 
-fn open(simulator: Simulator<'_>) -> impl Iterator<Item = &'static Claim> {
-    CLAIMS.iter().filter(move |claim| (claim.is_open)(simulator))
+fn open(spec: Spec<'_>) -> impl Iterator<Item = &'static Claim> {
+    CLAIMS.iter().filter(move |claim| (claim.is_open)(spec))
 }
 
 /// Load and failover, which are parts of progress, share a gap.
-pub(super) fn gaps(simulator: Simulator<'_>, is_search: bool) -> Vec<(Risk, Gap)> {
+pub(super) fn gaps(spec: Spec<'_>, is_search: bool) -> Vec<(Risk, Gap)> {
     let is_shared = |it: &&Claim| it.listing == Listing::Joined && it.risk == Risk::Medium;
-    let open = open(simulator).filter(|it| is_search || it.is_of_safety);
+    let open = open(spec).filter(|it| is_search || it.is_of_safety);
     let (shared, alone): (Vec<_>, Vec<_>) = open.partition(is_shared);
     let gap = |risk, listing: &Listing, (subject, remedy): Topic| {
         let topic = match listing {
             Listing::Alone if is_search => Some((subject.clone(), remedy.clone())),
-            Listing::Joined => joined_topic(simulator),
+            Listing::Joined => joined_topic(spec),
             Listing::Alone | Listing::Never => None,
         };
-        (risk, Gap { topic, ..undeclared(&simulator, &subject, remedy) })
+        (risk, Gap { topic, ..undeclared(spec, &subject, remedy) })
     };
-    let shared = together(simulator, shared.iter().map(|it| (it.subject, it.call.0)).collect());
+    let shared = together(spec, shared.iter().map(|it| (it.subject, it.call)).collect());
     let alone =
-        alone.iter().map(|it| gap(it.risk, &it.listing, (it.subject.into(), it.remedy(simulator))));
+        alone.iter().map(|it| gap(it.risk, &it.listing, (it.subject.into(), it.remedy(spec))));
     alone.chain(shared.map(|it| gap(Risk::Medium, &Listing::Joined, it))).collect()
 }
 
 /// One topic for these subjects and their calls, if there are any.
-fn together(simulator: Simulator<'_>, claims: Vec<(&str, &str)>) -> Option<Topic> {
-    let (subjects, calls): (Vec<_>, Vec<_>) = claims.into_iter().unzip();
-    let remedy = simulator.translated(format!("claim {}", calls.join(", ")));
+fn together(spec: Spec<'_>, claims: Vec<(&str, Call)>) -> Option<Topic> {
+    let (subjects, calls): (Vec<_>, Vec<_>) =
+        claims.into_iter().map(|(subject, call)| (subject, spec.spelled(call))).unzip();
+    let remedy = format!("claim {}", calls.join(", "));
     (!subjects.is_empty()).then(|| (subjects.join(", "), remedy))
 }
 
 /// The one topic of all [joined](Listing::Joined) claims.
-pub(super) fn joined_topic(simulator: Simulator<'_>) -> Option<Topic> {
-    let joined = open(simulator).filter(|it| it.listing == Listing::Joined);
-    let mut joined: Vec<_> = joined.map(|it| (it.subject, it.call.0)).collect();
+pub(super) fn joined_topic(spec: Spec<'_>) -> Option<Topic> {
+    let joined = open(spec).filter(|it| it.listing == Listing::Joined);
+    let mut joined: Vec<_> = joined.map(|it| (it.subject, it.call)).collect();
     // Models declare these two faults as claims.
-    let faults = simulator.faults;
-    let has_limits = simulator.log.is_some() && !limits::of_losses(simulator).is_empty();
+    let faults = spec.faults;
+    let has_limits = spec.log.is_some() && !limits::of_losses(spec).is_empty();
     if has_limits && !faults.has(Fault::LossesInTurn) {
-        joined.push(("losses in turn", Call::LOSSES_IN_TURN.0));
+        joined.push(("losses in turn", Call::LOSSES_IN_TURN));
     }
-    if simulator.drift().is_some() && !faults.has(Fault::ClockReset) {
-        joined.push(("clock resets", Call::CLOCK_RESET.0));
+    if spec.simulator.drift().is_some() && !faults.has(Fault::ClockReset) {
+        joined.push(("clock resets", Call::CLOCK_RESET));
     }
-    together(simulator, joined)
+    together(spec, joined)
 }

@@ -7,7 +7,7 @@ mod options;
 
 use crate::checks::{kinds_of_tests, left_out, routinely_skipped};
 use crate::claims::stress::STRESS;
-use crate::world::setup::{Part, Setup};
+use crate::claims::{Part, Spec};
 use crate::{Node, Nodes, any_network};
 use highwater_base::sort;
 use highwater_engine::result::{Cause, Gap};
@@ -26,30 +26,30 @@ enum Risk {
 type Topic = (String, String);
 
 pub(super) fn of<N: Node>(model: &Nodes<N>, method: Method) -> TestScope {
-    let (simulator, is_search) = (model.simulator(), method == Method::Search);
-    let invariants = left_out(&simulator);
+    let (spec, is_search) = (model.spec(), method == Method::Search);
+    let invariants = left_out(spec);
     if method == Method::Replay {
         return TestScope { gaps: invariants, ..TestScope::default() };
     }
     let mut ranked = faults::gaps(model, is_search);
     ranked.extend(options::gaps(model, is_search).map(|it| (Risk::Medium, it)));
-    ranked.extend(claims::gaps(simulator, is_search));
+    ranked.extend(claims::gaps(spec, is_search));
     ranked.extend(limits::of(model, method));
     sort::by_key(&mut ranked, |&(risk, _)| risk);
     // A part of an invariant is graver than any fault.
     let (excepted, parts): (Vec<_>, Vec<_>) =
         invariants.into_iter().partition(|it| it.cause == Cause::NotApplicable);
-    let gaps = exceeded_limit(&simulator).into_iter().chain(parts);
+    let gaps = exceeded_limit(spec).into_iter().chain(parts);
     let gaps = gaps.chain(ranked.into_iter().map(|(_, gap)| gap)).chain(excepted);
     let is_excluded = |claim: &Claim| {
-        is_search && model.fixed.contains(STRESS) && !simulator.stress.tests(*claim)
+        is_search && model.fixed.contains(STRESS) && !spec.claims.stress().tests(*claim)
     };
     TestScope {
         faults: faults::possible(model),
         gaps: gaps.collect(),
         routinely_skipped: routinely_skipped(),
         can_be_proved: any_network::accepts(model),
-        kinds_of_tests: if is_search { kinds_of_tests(simulator) } else { Vec::new() },
+        kinds_of_tests: if is_search { kinds_of_tests(spec) } else { Vec::new() },
         excluded_claims: Claim::ALL
             .into_iter()
             .filter(is_excluded)
@@ -61,17 +61,21 @@ pub(super) fn of<N: Node>(model: &Nodes<N>, method: Method) -> TestScope {
 }
 
 /// A step of a program may exceed a limit outside of any counted run.
-fn exceeded_limit(setup: &Setup) -> Option<Gap> {
-    let why = setup.declared.exceeded_limit?()?;
+fn exceeded_limit(spec: Spec<'_>) -> Option<Gap> {
+    let why = spec.declared.exceeded_limit?()?;
     Some(Cause::Limit.gap(format!("a step that was only tried out {why}")))
 }
 
 fn left_to_search<N: Node>(model: &Nodes<N>) -> Vec<String> {
-    let setup = &model.setup;
+    let spec = model.spec();
     let tests = [
-        ("recovery", setup.has_writes),
-        ("load", setup.tests_load() || setup.is_responsive && setup.checks(Part::Loads)),
-        ("failover", setup.fails_over || setup.is_responsive),
+        ("recovery", spec.has_writes),
+        (
+            "load",
+            spec.claims.tests_load()
+                || spec.claims.is_responsive && spec.claims.checks(Part::Loads),
+        ),
+        ("failover", spec.claims.fails_over || spec.claims.is_responsive),
     ];
     let tests: Vec<_> = tests.into_iter().filter_map(|(name, has)| has.then_some(name)).collect();
     let progress = (!tests.is_empty()).then(|| format!("progress ({})", tests.join(", ")));
@@ -81,7 +85,11 @@ fn left_to_search<N: Node>(model: &Nodes<N>) -> Vec<String> {
 }
 
 /// A gap that a declaration in the model closes. Nobody can add one to a built-in model.
-fn undeclared(setup: &Setup, subject: &str, remedy: String) -> Gap {
+fn undeclared(spec: Spec<'_>, subject: &str, remedy: String) -> Gap {
     let gap = Cause::NotChecked.gap(subject);
-    if setup.is_built_in { gap.because("not claimed by this model") } else { gap.closed_by(remedy) }
+    if spec.claims.is_built_in {
+        gap.because("not claimed by this model")
+    } else {
+        gap.closed_by(remedy)
+    }
 }

@@ -55,8 +55,8 @@ fn of_values<N: Node>(model: &Nodes<N>, is_search: bool) -> Option<Gap> {
     let first = names.first()?;
     let list = first_few(&as_typed(&names));
     let gap = Cause::NotChecked.gap(format!("other values of {list}"));
-    let call = model.setup.translated(Call::OPTION_VALUES.to_string());
-    if !is_search || model.setup.is_built_in || call.is_empty() {
+    let call = model.setup.spelled(Call::OPTION_VALUES).to_owned();
+    if !is_search || model.claims.is_built_in || call.is_empty() {
         // An exploration changes a default only if it cannot have that, as with clocks.
         let mut changed = varying::options::<N>();
         changed.retain(|it| it.get(model.config()) != it.get(&model.declared_config));
@@ -97,7 +97,7 @@ fn option_with_one_of<N: Node>(
 }
 
 fn how_to_vary<N: Node>(model: &Nodes<N>, options: &str) -> String {
-    let remedy = model.setup.translated(format!("give a value, or declare {}", Call::VARYING));
+    let remedy = format!("give a value, or declare {}", model.setup.spelled(Call::VARYING));
     format!("never varied: {options}; {remedy}")
 }
 

@@ -3,11 +3,11 @@
 use super::changes::await_change;
 use crate::Id;
 use crate::claims::stress::NodeFault;
+use crate::claims::{Part, Spec};
 use crate::progress::Halt;
 use crate::progress::driver::{Driver, Snapshot, impaired};
 use crate::progress::judge::{Candidate, Circumstances, Voters, roles};
 use crate::progress::scripts::Recovery;
-use crate::world::setup::Part;
 use crate::world::{Simulator, World};
 use highwater_engine::collections::Set;
 
@@ -32,19 +32,19 @@ pub(super) fn observe(
         candidate,
         // This takes steps, and matters only without a candidate.
         has_lost_one_of_whole: candidate == Candidate::Nobody
-            && whole.is_some_and(|it| is_calm(simulator, it)),
-        answers_below_minimum: simulator.answers_below_minimum(),
+            && whole.is_some_and(|it| is_calm(driver.spec(), it)),
+        answers_below_minimum: driver.spec().answers_below_minimum(),
         damaged,
         absent: out | given_up,
     }
 }
 
 /// Whether no role would have changed without the fault.
-fn is_calm(simulator: Simulator<'_>, whole: &Snapshot) -> bool {
+fn is_calm(spec: Spec<'_>, whole: &Snapshot) -> bool {
     let decisions = |simulator: Simulator<'_>, world: &World| {
         Some((roles(simulator, world), world.electable(simulator)))
     };
-    whole.clone().play(simulator, |copy| await_change(copy, false, decisions)) == Some(false)
+    whole.clone().play(spec, |copy| await_change(copy, false, decisions)) == Some(false)
 }
 
 /// Only a leader shows the quorum. If there has been none, a copy of the cluster elects one.
@@ -66,7 +66,7 @@ fn find_candidate(driver: &Driver<'_>) -> Candidate {
     let world = driver.world();
     let out = driver.outage().nodes() | impaired(simulator, world);
     let mut one_way = driver.outage().one_way();
-    if !simulator.checks(Part::DeafLeaders) {
+    if !driver.claims.checks(Part::DeafLeaders) {
         one_way.extend(driver.outage().with(NodeFault::deafens));
     }
     let slow = driver.outage().slow();

@@ -27,7 +27,7 @@ pub(super) fn play(
     recovery: &mut Recovery,
     case: Case,
 ) -> Result<Prelude, Halt> {
-    if driver.simulator.stress.keeps_faults() {
+    if driver.claims.stress().keeps_faults() {
         recovery.begin(driver);
         keep_faults(driver)?;
     }

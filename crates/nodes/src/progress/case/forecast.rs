@@ -2,13 +2,13 @@
 
 use super::liveness_test::{End, LivenessTest};
 use super::sequential::ask_each_node;
+use crate::claims::Spec;
 use crate::claims::effort::Effort;
 use crate::claims::stress::Workload;
 use crate::progress::Stall;
 use crate::progress::clients::Streams;
 use crate::progress::driver::Snapshot;
 use crate::progress::judge::Failure;
-use crate::world::Simulator;
 
 /// Number of timeouts for which a report follows a wait.
 const TIMEOUTS_MAX: u64 = 256;
@@ -18,7 +18,7 @@ const MARGIN: u64 = 8;
 
 /// The tick in which a stall of `responsive` ends by itself, if it does. `end` is its last moment.
 pub(in crate::progress) fn tick_at_which_wait_ends(
-    simulator: Simulator<'_>,
+    spec: Spec<'_>,
     end: &Snapshot,
     stall: Stall,
 ) -> Option<u64> {
@@ -30,8 +30,8 @@ pub(in crate::progress) fn tick_at_which_wait_ends(
         return None;
     }
     let run_on = |load, ticks| {
-        let snapshot = end.clone().with_steps(Effort::of(&simulator).watched_steps);
-        snapshot.play(simulator, |driver| {
+        let snapshot = end.clone().with_steps(Effort::of(&spec).watched_steps);
+        snapshot.play(spec, |driver| {
             driver.requests_mut().abandon();
             let began = driver.now();
             let test = &mut LivenessTest::new(driver, None);

@@ -2,8 +2,8 @@
 
 use super::circumstances;
 use super::gray::Duties;
-use crate::claims::Reason;
 use crate::claims::effort::Effort;
+use crate::claims::{Part, Reason, Spec};
 use crate::interface::log_view::final_members;
 use crate::progress::driver::{Driver, Quorum, RequestKind, Snapshot, Timeout};
 use crate::progress::judge::{
@@ -11,8 +11,6 @@ use crate::progress::judge::{
     given_up,
 };
 use crate::progress::{Halt, Verdict};
-use crate::world::Simulator;
-use crate::world::setup::Part;
 use crate::{Assignment, Id};
 use highwater_engine::collections::Set;
 use std::collections::BTreeSet;
@@ -77,7 +75,7 @@ pub(super) struct History<'t> {
 
 /// A copy of a liveness test.
 pub(super) struct Fork<'t> {
-    simulator: Simulator<'t>,
+    spec: Spec<'t>,
     snapshot: Snapshot,
     healthy: HealthyNodes,
     history: History<'t>,
@@ -89,8 +87,8 @@ impl Fork<'_> {
         self,
         play: impl FnOnce(&mut LivenessTest<'_, '_>) -> Result<T, End>,
     ) -> Option<T> {
-        let Self { simulator, snapshot, healthy, history } = self;
-        snapshot.play(simulator, |driver| {
+        let Self { spec, snapshot, healthy, history } = self;
+        snapshot.play(spec, |driver| {
             let longest_timeout = driver.longest_timeout();
             play(&mut LivenessTest {
                 driver,
@@ -114,8 +112,8 @@ impl<'t, 'r> LivenessTest<'t, 'r> {
             bounds: Bounds::new(None, 0, 0),
             replicas,
             serving: Set::new(),
-            must_catch_up: simulator.checks(Part::CatchUp),
-            must_learn_hw_without_writes: simulator.checks(Part::HwWithoutWrites),
+            must_catch_up: driver.claims.checks(Part::CatchUp),
+            must_learn_hw_without_writes: driver.claims.checks(Part::HwWithoutWrites),
         };
         let history = History {
             settling: Settling::new(now, entries),
@@ -153,7 +151,7 @@ impl<'t, 'r> LivenessTest<'t, 'r> {
 
     pub(super) fn fork(&self) -> Fork<'t> {
         Fork {
-            simulator: self.driver.simulator,
+            spec: self.driver.spec(),
             snapshot: self.driver.snapshot(),
             healthy: self.healthy.clone(),
             history: self.history.clone(),
@@ -294,8 +292,8 @@ impl<'t, 'r> LivenessTest<'t, 'r> {
         let timeout = present.ticks.max(healthy.bounds.timeout);
         let entries = history.settling.entries as u64;
         healthy.now = driver.now();
-        healthy.bounds = Bounds::new(simulator.response_bounds, timeout, entries);
-        if driver.outage().has_slow_node() && simulator.response_bounds.is_none() {
+        healthy.bounds = Bounds::new(driver.claims.response_bounds, timeout, entries);
+        if driver.outage().has_slow_node() && driver.claims.response_bounds.is_none() {
             healthy.bounds = healthy.bounds.beside_slow_follower();
         }
 
@@ -348,7 +346,7 @@ impl<'t, 'r> LivenessTest<'t, 'r> {
     }
 
     pub(crate) fn await_earlier_requests(&mut self) -> Result<(), End> {
-        if !self.driver.simulator.answers_every_request {
+        if !self.driver.claims.answers_every_request {
             return Ok(());
         }
         let require = |test: &mut Self| {

@@ -31,9 +31,7 @@ pub(super) fn play(test: &mut LivenessTest<'_, '_>, workload: Workload) -> Playe
 /// Returns the reason why clients need not succeed, if there is one. Ends the test if they need not even get answers.
 fn check_exemption(test: &mut LivenessTest<'_, '_>) -> Played {
     match test.find_exemption() {
-        Some(reason) if !test.driver.simulator.answers_below_minimum() => {
-            Err(End::Unjudged(reason))
-        }
+        Some(reason) if !test.driver.spec().answers_below_minimum() => Err(End::Unjudged(reason)),
         exemption => Ok(exemption),
     }
 }

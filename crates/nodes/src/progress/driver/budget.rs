@@ -1,6 +1,7 @@
 //! Bounds the work of a recovery, and tells a storm of messages from a burst.
 
 use super::{Driver, Halt};
+use crate::claims::Spec;
 use crate::world::World;
 use crate::world::setup::Setup;
 use highwater_base::sort;
@@ -27,12 +28,12 @@ pub(super) struct Budget {
 }
 
 impl Budget {
-    pub(super) fn new(setup: &Setup, world: &World) -> Self {
+    pub(super) fn new(spec: Spec<'_>, world: &World) -> Self {
         // A large cluster has more links, and the run may have held messages back.
-        let links = setup.hosts().pow(2);
+        let links = spec.hosts().pow(2);
         let in_flight = world.shared.wire.len();
-        let messages = (setup.recovery_messages as usize).max(32 * links).max(2 * in_flight);
-        Self { steps: setup.recovery_steps, messages, in_flight }
+        let messages = (spec.recovery_messages as usize).max(32 * links).max(2 * in_flight);
+        Self { steps: spec.claims.recovery_steps, messages, in_flight }
     }
 }
 

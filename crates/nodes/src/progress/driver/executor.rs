@@ -2,7 +2,7 @@
 
 use super::Outage;
 use crate::Step;
-use crate::world::setup::Setup;
+use crate::claims::Spec;
 use crate::world::{Effects, World};
 use highwater_base::text::{counted, lasting};
 use highwater_engine::model::{Outcome, Words};
@@ -41,13 +41,13 @@ pub(crate) enum Halt {
 
 impl Halt {
     /// The limit that has ended the run, if one has.
-    pub(crate) fn limit(self, setup: &Setup) -> Option<&'static str> {
+    pub(crate) fn limit(self, spec: Spec<'_>) -> Option<&'static str> {
         Some(match self {
             Self::Limit(limit) => limit,
             Self::NoSteps => lasting(format!(
                 "recovery has used up its {}; if it needs more, raise the model's recovery budget by {}",
-                counted(setup.recovery_steps, "step"),
-                if setup.is_hosted {
+                counted(spec.claims.recovery_steps, "step"),
+                if spec.is_hosted {
                     "`recovery_budget`"
                 } else {
                     "`.with_recovery_budget(steps, messages)`"

@@ -1,6 +1,7 @@
 //! Ends the faults of a run.
 
 use super::executor::{Executor, Halt};
+use crate::claims::Spec;
 use crate::world::{Effects, Simulator, World};
 use crate::{Id, Limit, Step};
 use highwater_engine::collections::Set;
@@ -8,30 +9,27 @@ use highwater_engine::model::Outcome;
 
 /// Heals all links, and restarts all nodes except those that stay down to test `serving_while_down`. A case of
 /// `responsive` decides by itself which faults last.
-pub(crate) fn stop_faults(
-    simulator: Simulator<'_>,
-    executor: &mut dyn Executor,
-) -> Result<(), Halt> {
-    if simulator.stress.keeps_faults() {
+pub(crate) fn stop_faults(spec: Spec<'_>, executor: &mut dyn Executor) -> Result<(), Halt> {
+    if spec.claims.stress().keeps_faults() {
         return Ok(());
     }
     // Only its start shows whether a node has to recover. If it does, another one must come up.
     loop {
-        let down = to_keep_down(simulator, executor.world());
+        let down = to_keep_down(spec, executor.world());
         for step in steps(executor.world(), down) {
             if let Outcome::Halted(limit) = executor.apply(&step, &mut Effects::default()) {
                 return Err(Halt::Limit(limit));
             }
         }
-        if down.is_empty() || to_keep_down(simulator, executor.world()) == down {
+        if down.is_empty() || to_keep_down(spec, executor.world()) == down {
             return Ok(());
         }
     }
 }
 
 /// The nodes that stay down: as many as `serving_while_down` allows.
-fn to_keep_down(simulator: Simulator<'_>, world: &World) -> Set<Id> {
-    let limit = simulator.serves_without;
+fn to_keep_down(Spec { simulator, claims }: Spec<'_>, world: &World) -> Set<Id> {
+    let limit = claims.serves_without;
     let mut chosen = Set::new();
     let down = kept_down(world) - [Id::CONTROLLER].into();
     if simulator.has_writes && limit != Limit::AtMost(0) && !down.is_empty() {

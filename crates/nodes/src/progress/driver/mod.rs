@@ -28,6 +28,7 @@ pub(super) use snapshot::Snapshot;
 pub(crate) use time::Timeout;
 
 use crate::claims::stress::{Latency, NodeFault};
+use crate::claims::{Claims, Spec};
 use crate::world::{Effects, Simulator, World};
 use crate::{Id, Step};
 use budget::Budget;
@@ -37,6 +38,7 @@ use std::hash::Hash;
 
 pub(super) struct Driver<'r> {
     pub simulator: Simulator<'r>,
+    pub claims: &'r Claims,
     executor: &'r mut dyn Executor,
     state: State,
 }
@@ -66,12 +68,12 @@ struct State {
 
 impl<'r> Driver<'r> {
     /// Starts the clock. Call [`Self::begin_phase`] before any time passes.
-    pub(super) fn new(simulator: Simulator<'r>, executor: &'r mut dyn Executor) -> Self {
+    pub(super) fn new(spec: Spec<'r>, executor: &'r mut dyn Executor) -> Self {
         let world = executor.world_mut();
         world.shared.now = 0;
         let state = State {
             now: 0,
-            budget: Budget::new(&simulator, world),
+            budget: Budget::new(spec, world),
             dice: Dice::new(0, 0),
             requests: Requests::new(&world.shared.clients),
             outage: Outage::default(),
@@ -82,7 +84,11 @@ impl<'r> Driver<'r> {
             busy_steps: 0,
             clock_lag: 0,
         };
-        Self { simulator, executor, state }
+        Self { simulator: spec.simulator, claims: spec.claims, executor, state }
+    }
+
+    pub(super) const fn spec(&self) -> Spec<'r> {
+        Spec { simulator: self.simulator, claims: self.claims }
     }
 
     #[inline]

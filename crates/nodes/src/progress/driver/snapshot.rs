@@ -2,6 +2,7 @@
 
 use super::{Driver, Executor, Requests, State};
 use crate::Step;
+use crate::claims::Spec;
 use crate::world::{Effects, Simulator, World};
 use highwater_base::panics::caught;
 use highwater_engine::model::Outcome;
@@ -49,11 +50,11 @@ impl Snapshot {
     /// Goes on from here, without checks. Returns `None` after an error.
     pub(crate) fn play<T, E>(
         self,
-        simulator: Simulator<'_>,
+        Spec { simulator, claims }: Spec<'_>,
         play: impl FnOnce(&mut Driver<'_>) -> Result<T, E>,
     ) -> Option<T> {
         let executor = &mut Unchecked { simulator, world: self.world };
-        play(&mut Driver { simulator, executor, state: self.state }).ok()
+        play(&mut Driver { simulator, claims, executor, state: self.state }).ok()
     }
 }
 
@@ -67,7 +68,7 @@ impl Driver<'_> {
         &self,
         play: impl FnOnce(&mut Driver<'_>) -> Result<T, E>,
     ) -> Option<T> {
-        self.snapshot().play(self.simulator, play)
+        self.snapshot().play(self.spec(), play)
     }
 }
 
@@ -109,7 +110,7 @@ mod tests {
         let model = Nodes::<Fragile>::new(1, Plain {}).with_clients();
         let simulator = model.simulator();
         let executor = &mut Unchecked { simulator, world: model.start(0).unwrap().world };
-        let driver = Driver::new(simulator, executor);
+        let driver = Driver::new(model.spec(), executor);
         assert!(driver.dry_run(|copy| copy.send(RequestKind::WRITE, Id::new(0), None)).is_none());
         driver.dry_run::<(), Halt>(|_| panic!("of the judge"));
     }

@@ -2,8 +2,8 @@
 
 use super::delays::{Schedule, slow_delay};
 use super::{Driver, Halt};
+use crate::claims::Spec;
 use crate::claims::stress::Latency;
-use crate::world::setup::Setup;
 use crate::world::{InFlight, TICK, Timer, World};
 use crate::{Fault, Id, Step};
 use highwater_engine::collections::Set;
@@ -30,15 +30,15 @@ pub(crate) struct Timeout {
 
 impl Timeout {
     /// That of these nodes: their longest timer, unless the model states it.
-    pub(crate) fn of(setup: &Setup, world: &World, nodes: Set<Id>, latency: u16) -> Self {
-        let mut least = Self { ticks: setup.stated_timeout(), timer: None };
+    pub(crate) fn of(spec: Spec<'_>, world: &World, nodes: Set<Id>, latency: u16) -> Self {
+        let mut least = Self { ticks: spec.claims.stated_timeout(), timer: None };
         if latency > 1 {
             least.ticks = least.ticks.max(HOPS_PER_TIMEOUT * u64::from(latency));
         }
-        if setup.longest_timeout.is_some() {
+        if spec.claims.longest_timeout.is_some() {
             return least;
         }
-        let timers = nodes.into_iter().flat_map(|it| &world.hosts[setup.host_index(it)].timers.set);
+        let timers = nodes.into_iter().flat_map(|it| &world.hosts[spec.host_index(it)].timers.set);
         timers
             .map(|it| Self { ticks: it.ticks.into(), timer: Some(it.name) })
             .fold(least, Self::max)
@@ -90,13 +90,13 @@ impl Driver<'_> {
     pub(crate) fn longest_timeout(&self) -> Timeout {
         let nodes = self.simulator.all() - self.state.outage.with(|it| !it.is_gray());
         let latency = self.state.delays.latency.ticks;
-        Timeout::of(&self.simulator, self.world(), nodes, latency)
+        Timeout::of(self.spec(), self.world(), nodes, latency)
     }
 
     /// Ends a case that would take millions of steps, because it must wait for T many times.
     pub(crate) fn require_short_timeout(&self, latency: Latency) -> Result<(), Halt> {
         let world = self.world();
-        let ticks = Timeout::of(&self.simulator, world, self.simulator.all(), latency.ticks).ticks;
+        let ticks = Timeout::of(self.spec(), world, self.simulator.all(), latency.ticks).ticks;
         let fires_too_often =
             |timer: &Timer| timer.ticks > 0 && ticks / u64::from(timer.ticks) > FIRINGS_MAX;
         let is_too_long = ticks > TIMEOUT_MAX && world.timers().any(fires_too_often);

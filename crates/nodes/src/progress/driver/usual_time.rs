@@ -43,7 +43,7 @@ impl Driver<'_> {
             return Ok(());
         }
         let setup = self.simulator.setup;
-        if self.simulator.revision != Revision::First && self.has_leader() {
+        if self.claims.revision != Revision::First && self.has_leader() {
             setup.ids().try_for_each(|node| self.fire_all_due(node))
         } else {
             setup.ids().try_for_each(|node| self.fire_one_late(node))

@@ -1,8 +1,8 @@
 //! Which nodes a cluster can do without.
 
+use crate::claims::Part;
 use crate::interface::members::Members;
 use crate::progress::driver::{Driver, Quorum, impaired};
-use crate::world::setup::Part;
 use crate::{Id, Limit, LogView};
 use highwater_engine::collections::Set;
 
@@ -27,8 +27,8 @@ impl Voters {
         }
         let world = driver.world();
         let Quorum { isr, size: needed } = driver.quorum().unwrap_or_default();
-        let is_whole = simulator.stress.case().is_none();
-        if !isr.is_empty() && (is_whole || !simulator.checks(Part::CatchUp)) {
+        let is_whole = driver.claims.stress().case().is_none();
+        if !isr.is_empty() && (is_whole || !driver.claims.checks(Part::CatchUp)) {
             return Self { sets: vec![isr], needed };
         }
         let all =
@@ -55,7 +55,7 @@ impl Voters {
         let out = out | impaired(simulator, world);
         let has_quorum =
             |&set: &Set<Id>| (set - out).len() >= self.needed.unwrap_or(set.len() / 2 + 1).max(1);
-        match simulator.serves_without {
+        match driver.claims.serves_without {
             Limit::AtMost(0) => self.sets.iter().all(has_quorum),
             limit => out.len() < simulator.nodes && world.is_within(simulator, limit, out),
         }

@@ -14,8 +14,8 @@ mod timeline;
 use super::case::tick_at_which_wait_ends;
 use super::driver::Driver;
 use crate::Step;
+use crate::claims::Spec;
 use crate::interface::call::Call;
-use crate::world::setup::Setup;
 use crate::world::{Effects, Simulator, World, tell};
 use effects::{Before, Description};
 use highwater_engine::model::Outcome;
@@ -28,9 +28,9 @@ use serde_json::json;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Plays the recovery of `world`, and tells what explains its failure.
-pub(crate) fn tell(simulator: Simulator<'_>, world: &World, story: &mut Story) {
-    let mut journal = Journal::new(simulator, world.clone());
-    let mut driver = Driver::new(simulator, &mut journal);
+pub(crate) fn tell(spec: Spec<'_>, world: &World, story: &mut Story) {
+    let mut journal = Journal::new(spec.simulator, world.clone());
+    let mut driver = Driver::new(spec, &mut journal);
     let recovered = super::play(&mut driver).ok();
     let end = driver.snapshot();
     let stall = recovered.and_then(|it| it.stall());
@@ -51,8 +51,8 @@ pub(crate) fn tell(simulator: Simulator<'_>, world: &World, story: &mut Story) {
         described.extend(&repeated.samples);
     }
     let effects = effects_of(&journal, world.clone(), &described);
-    if let Some(tick) = stall.and_then(|it| tick_at_which_wait_ends(simulator, &end, it)) {
-        waits.push(late_end(&simulator, tick));
+    if let Some(tick) = stall.and_then(|it| tick_at_which_wait_ends(spec, &end, it)) {
+        waits.push(late_end(spec, tick));
     }
 
     story.stall = Some(Stall {
@@ -69,21 +69,21 @@ pub(crate) fn tell(simulator: Simulator<'_>, world: &World, story: &mut Story) {
 }
 
 /// Says that a wait is only too long, and how to allow it.
-fn late_end(setup: &Setup, tick: u64) -> String {
+fn late_end(spec: Spec<'_>, tick: u64) -> String {
     let fact = format!("The wait ends by itself in tick {tick}.");
-    if setup.is_built_in {
+    if spec.claims.is_built_in {
         return fact;
     }
-    let remedy = if setup.response_bounds.is_some() {
-        format!("raise `{}`", Call::RESPONSIVE_WITHIN)
+    let remedy = if spec.claims.response_bounds.is_some() {
+        format!("raise `{}`", spec.spelled(Call::RESPONSIVE_WITHIN))
     } else {
         format!(
             "state your longest timeout by `{}`, or the bounds by `{}`",
-            Call::LONGEST_TIMEOUT,
-            Call::RESPONSIVE_WITHIN
+            spec.spelled(Call::LONGEST_TIMEOUT),
+            spec.spelled(Call::RESPONSIVE_WITHIN)
         )
     };
-    setup.translated(format!("{fact} If that is intended, {remedy}."))
+    format!("{fact} If that is intended, {remedy}.")
 }
 
 /// Only a step that is told makes a program report its fields.

@@ -1,24 +1,27 @@
 //! What to do about a load or a change of voters that was not tested.
 
+use crate::claims::Spec;
 use crate::claims::effort::DENSE_TICKS_MAX;
 use crate::interface::call::Call;
 use crate::progress::{Bounds, Timeout};
-use crate::world::setup::Setup;
 
 /// Names a timeout that is too long for a dense load, and its remedy. `None` if it is short enough.
-pub(crate) fn of_long_timeout(setup: &Setup, Timeout { ticks, timer }: Timeout) -> Option<String> {
+pub(crate) fn of_long_timeout(spec: Spec<'_>, Timeout { ticks, timer }: Timeout) -> Option<String> {
     let most = Bounds::timeout_within(DENSE_TICKS_MAX);
     let (cause, remedy) = match timer {
         _ if ticks <= most => return None,
         Some(name) => (
             format!("the timer {name:?} has {ticks} ticks"),
-            format!("shorten it, or if it is idle, state `{}`", Call::LONGEST_TIMEOUT),
+            format!(
+                "shorten it, or if it is idle, state `{}`",
+                spec.spelled(Call::LONGEST_TIMEOUT)
+            ),
         ),
-        None if setup.longest_timeout.is_some_and(|it| u64::from(it) == ticks) => (
+        None if spec.claims.longest_timeout.is_some_and(|it| u64::from(it) == ticks) => (
             format!("the stated longest timeout has {ticks} ticks"),
             "shorten it together with the timers".into(),
         ),
-        None if setup.stated_timeout() == ticks => (
+        None if spec.claims.stated_timeout() == ticks => (
             format!("`recovery_ticks` implies a timeout of {ticks} ticks"),
             "lower it, and shorten the timers".into(),
         ),
@@ -28,42 +31,39 @@ pub(crate) fn of_long_timeout(setup: &Setup, Timeout { ticks, timer }: Timeout) 
         ),
     };
     let problem = format!("{cause}, but a load allows at most {most}");
-    Some(if setup.is_built_in {
+    Some(if spec.claims.is_built_in {
         problem
     } else {
-        format!("{problem}; {}", or_except_loads(setup, &remedy))
+        format!("{problem}; {}", or_except_loads(spec, &remedy))
     })
 }
 
 /// What to do about a load that a search has cut short, because its longest timer does nothing.
-pub(crate) fn of_idle_timer(setup: &Setup, timeout: Timeout) -> Option<String> {
-    of_long_timeout(setup, timeout).or_else(|| {
+pub(crate) fn of_idle_timer(spec: Spec<'_>, timeout: Timeout) -> Option<String> {
+    of_long_timeout(spec, timeout).or_else(|| {
         let Timeout { ticks, timer } = timeout;
-        let remedy = format!("state `{}`, or give `--stress load`", Call::LONGEST_TIMEOUT);
-        let remedy = if setup.is_built_in {
-            "give `--stress load`".into()
-        } else {
-            setup.translated(remedy)
-        };
+        let remedy =
+            format!("state `{}`, or give `--stress load`", spec.spelled(Call::LONGEST_TIMEOUT));
+        let remedy = if spec.claims.is_built_in { "give `--stress load`".into() } else { remedy };
         Some(format!("the timer {:?} has {ticks} ticks, and seems idle; {remedy}", timer?))
     })
 }
 
 /// What to do about loads whose clients have kept pausing.
-pub(crate) fn of_saturation(setup: &Setup) -> Option<String> {
-    (!setup.is_built_in)
-        .then(|| or_except_loads(setup, "let a replica that trails catch up faster"))
+pub(crate) fn of_saturation(spec: Spec<'_>) -> Option<String> {
+    (!spec.claims.is_built_in)
+        .then(|| or_except_loads(spec, "let a replica that trails catch up faster"))
 }
 
-fn or_except_loads(setup: &Setup, remedy: &str) -> String {
-    setup.translated(format!("{remedy}, or give up loads by `{}`", Call::EXCEPT_LOADS))
+fn or_except_loads(spec: Spec<'_>, remedy: &str) -> String {
+    format!("{remedy}, or give up loads by `{}`", spec.spelled(Call::EXCEPT_LOADS))
 }
 
 /// How to demand that a change of the voters ends.
-pub(crate) fn of_open_change(setup: &Setup) -> String {
-    let node = if setup.controller.is_some() { "the controller" } else { "the leader" };
-    setup.translated(format!(
+pub(crate) fn of_open_change(spec: Spec<'_>) -> String {
+    let node = if spec.controller.is_some() { "the controller" } else { "the leader" };
+    format!(
         "to demand its end, let `{}` of {node} be true until then",
-        Call::IS_RECOVERING
-    ))
+        spec.spelled(Call::IS_RECOVERING)
+    )
 }

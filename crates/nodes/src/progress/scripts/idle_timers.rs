@@ -14,9 +14,9 @@ const TICKS_MIN: u64 = 64;
 
 /// Whether a load of this `length` may end after these `ticks`.
 pub(super) fn may_end_load(driver: &Driver<'_>, writer: &Writer, ticks: u64, length: u64) -> bool {
-    driver.simulator.skips_idle_timers
+    driver.claims.skips_idle_timers
         && ticks.is_power_of_two()
-        && (TICKS_MIN.max(Bounds::window(driver.simulator.stated_timeout()))..length / 3)
+        && (TICKS_MIN.max(Bounds::window(driver.claims.stated_timeout()))..length / 3)
             .contains(&ticks)
         && driver
             .dry_run(|copy| fire_timers_beyond(copy, writer.clone(), Bounds::timeout_within(ticks)))

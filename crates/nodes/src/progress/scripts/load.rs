@@ -61,7 +61,7 @@ pub(super) fn play(driver: &mut Driver<'_>, recovery: &mut Recovery) -> Result<V
         true if needed > DENSE_TICKS_MAX => Verdict::NotJudged(Reason::LongLoad),
         true => Verdict::Held,
     };
-    let patience = u64::from(driver.simulator.recovery_ticks).max(needed);
+    let patience = u64::from(driver.claims.recovery_ticks).max(needed);
     Ok(writer.await_answers(driver, whole, patience)?.map_or(verdict, Verdict::Violated))
 }
 

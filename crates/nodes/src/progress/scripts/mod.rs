@@ -23,7 +23,7 @@ pub(super) fn play(driver: &mut Driver<'_>, recovery: &mut Recovery) -> Result<V
     if let Some(stall) = recovery.play(driver)? {
         return Ok(Verdict::Violated(stall));
     }
-    if matches!(driver.simulator.stress, Stress::None) {
+    if matches!(driver.claims.stress(), Stress::None) {
         return Ok(Verdict::Held);
     }
     if !recovery.check_end(driver) || !given_up(driver.world()).is_empty() {
@@ -37,7 +37,7 @@ pub(super) fn play(driver: &mut Driver<'_>, recovery: &mut Recovery) -> Result<V
             return Ok(Verdict::NotJudged(Reason::NotWhole));
         }
     }
-    let verdict = match driver.simulator.stress {
+    let verdict = match driver.claims.stress() {
         Stress::Load => {
             let began = driver.now();
             let verdict = load::play(driver, recovery)?;

@@ -4,11 +4,11 @@
 //! before any client comes.
 
 use crate::claims::stress::Stress;
+use crate::claims::{Part, RECOVERY_ROUNDS};
 use crate::interface::step;
 use crate::progress::driver::{Driver, RequestKind, Timeout, impaired, kept_down};
 use crate::progress::judge::{Replicas, stuck};
 use crate::progress::{Halt, Stall};
-use crate::world::setup::{Part, RECOVERY_ROUNDS};
 use crate::{Answer, Id};
 use highwater_invariants::PropertyId;
 
@@ -51,14 +51,14 @@ impl Recovery {
             if !driver.requests().service().is_complete() {
                 // The voters may have changed meanwhile, and a node may have learned that it has to recover.
                 let out = down | impaired(simulator, driver.world());
-                if driver.world().is_within(simulator, simulator.serves_without, out) {
+                if driver.world().is_within(simulator, driver.claims.serves_without, out) {
                     return Ok(Some(Stall::WhileDown(down)));
                 }
                 self.had_too_few_fit = true;
             }
             driver.heal()?;
         }
-        if simulator.catches_up_when_idle
+        if driver.claims.catches_up_when_idle
             && let Some(stall) = self.catch_up(driver)?
         {
             return Ok(Some(stall));
@@ -104,8 +104,8 @@ impl Recovery {
         if let Some((nodes, best)) = replicas.lagging(replicas.raise(&mut self.target)) {
             return Some(Stall::WhileIdle(nodes, best));
         }
-        let has_readers = simulator.weak.reads_committed && simulator.weak.has(step::LOCAL_READ);
-        if !has_readers || !simulator.checks(Part::HwWithoutWrites) {
+        let has_readers = driver.claims.reads_committed && simulator.weak.has(step::LOCAL_READ);
+        if !has_readers || !driver.claims.checks(Part::HwWithoutWrites) {
             return None;
         }
         replicas.without_hw().map(|(nodes, best)| Stall::HwNotLearned(nodes, best))
@@ -144,7 +144,7 @@ impl Recovery {
 
     /// Ends the last phase if the executor knows its rest.
     fn end_if_known(&self, driver: &mut Driver<'_>, client: &Client) -> Result<(), Halt> {
-        if driver.simulator.stress != Stress::None || !kept_down(driver.world()).is_empty() {
+        if driver.claims.stress() != Stress::None || !kept_down(driver.world()).is_empty() {
             return Ok(());
         }
         let wait = client.next_attempt.saturating_sub(driver.now());
@@ -168,10 +168,10 @@ impl Recovery {
         }
         let simulator = driver.simulator;
         let world = driver.world();
-        if simulator.excepts(PropertyId::Recovery) || !kept_down(world).is_empty() {
+        if driver.claims.excepts(PropertyId::Recovery) || !kept_down(world).is_empty() {
             return true;
         }
-        let has_converged = if simulator.checks(Part::CatchUp) {
+        let has_converged = if driver.claims.checks(Part::CatchUp) {
             let replicas = Replicas::of(simulator, world);
             let target = replicas.raise(&mut self.target);
             replicas.have_converged(target) && !doubt(&replicas, target)
@@ -210,7 +210,7 @@ impl Patience {
     /// The longest timer may be an idle one, such as that of retention, so the first wait depends on the shortest.
     /// It is never longer than a timer can be, whatever the model states.
     fn of(driver: &Driver<'_>) -> Self {
-        let least = driver.simulator.stated_timeout();
+        let least = driver.claims.stated_timeout();
         let lengths =
             driver.world().timers().map(|timer| u64::from(timer.ticks)).filter(|&ticks| ticks > 0);
         let shortest = lengths.clone().min().unwrap_or(0);
