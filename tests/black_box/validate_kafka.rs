@@ -1,4 +1,5 @@
-//! The command `validate kafka`: exit codes and refusals. Its findings are tested in `tools/data-folders/tests/folders`.
+//! The command `validate kafka`: exit codes and refusals. Its findings are tested in
+//! `tools/data-folders/tests/folders`.
 
 use crate::support::files::project;
 use assert_cmd::Command;

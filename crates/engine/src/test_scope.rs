@@ -62,14 +62,3 @@ pub const FAULTS_HAPPENED: &str = "faults_happened";
 pub const COMMANDS_GIVEN: &str = "commands_given";
 /// See [`FAULTS_HAPPENED`].
 pub const COMMANDS_WITH_EFFECT: &str = "commands_with_effect";
-
-/// The name of a counter of skipped checks, in the words of the manual. JSON has its own names, which are stable.
-pub fn counter_in_words(name: &str) -> String {
-    const RENAMED: [(&str, &str); 4] = [
-        ("steady clients that outlast", "sustained load that outlasts"),
-        ("steady clients, because they", "sustained load, because its clients"),
-        ("a case, because", "a liveness test, because"),
-        ("the twin did", "the baseline run did"),
-    ];
-    RENAMED.iter().fold(name.to_owned(), |words, (old, new)| words.replace(old, new))
-}

@@ -9,8 +9,8 @@ use std::fmt::Debug;
 /// A model with its checks: the interface of every engine.
 ///
 /// A [`Model`] with a list of [`Properties`](crate::property::Properties) implements this automatically. Implement it
-/// by hand if there are many checks after every operation, or checks in the middle of an operation. Only the first five items
-/// are required.
+/// by hand if there are many checks after every operation, or checks in the middle of an operation. Only the first five
+/// items are required.
 pub trait Checked: Model {
     /// Ghost state: data that checkers keep between states, outside the model. The part that later checks depend on
     /// belongs to a state's identity.

@@ -50,8 +50,8 @@ use std::fmt::Debug;
 /// A protocol, with its configuration.
 ///
 /// Implement the first six items: three types, the initial states, the operations, and their effect. All other
-/// methods have correct defaults; override them for options, speed or output. Every [`StateMachine`](crate::machine::StateMachine)
-/// is a model automatically.
+/// methods have correct defaults; override them for options, speed or output. Every
+/// [`StateMachine`](crate::machine::StateMachine) is a model automatically.
 ///
 /// # Contract
 /// [`Model::apply`] is total and deterministic: the same operation in equal states gives equal states and equal

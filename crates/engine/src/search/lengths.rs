@@ -22,8 +22,8 @@ const GROUP: u64 = 16;
 const RARER: u64 = 3;
 
 impl<M: Checked> Sequences<M> {
-    /// Like [`Sequences::source`], with the [usual length](crate::model::Facts::usual_length) of the model in place of the one in
-    /// `options`. Also returns the lengths.
+    /// Like [`Sequences::source`], with the [usual length](crate::model::Facts::usual_length) of the model in place of
+    /// the one in `options`. Also returns the lengths.
     pub fn source_of_usual_length(
         &self,
         model: &M,

@@ -3,6 +3,7 @@
 //! Writers and readers, also the scripts of pages, take them from here.
 
 mod claim;
+pub mod counters;
 pub mod events;
 mod node_text;
 

@@ -5,19 +5,19 @@ use std::collections::BTreeMap;
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default, Debug)]
 pub(super) struct Coverage {
-    /// A bit for each situation.
-    pub situations: u128,
+    /// A bit for each coverage goal.
+    pub goals: u128,
     /// A bit for each property whose premise has held.
     pub tested: u64,
     pub served: Served,
 }
 
 impl Coverage {
-    pub(super) const NONE: Self = Self { situations: 0, tested: 0, served: Served(0) };
+    pub(super) const NONE: Self = Self { goals: 0, tested: 0, served: Served(0) };
 
     #[inline]
     pub(super) const fn add(&mut self, other: Self) {
-        self.situations |= other.situations;
+        self.goals |= other.goals;
         self.tested |= other.tested;
         self.served.0 |= other.served.0;
     }
@@ -28,14 +28,12 @@ impl Coverage {
         both == self
     }
 
-    /// Each of its situations, properties and kinds of requests alone.
+    /// Each of its coverage goals, properties and kinds of requests alone.
     fn items(self) -> impl Iterator<Item = Self> {
-        let situations = bits(self.situations).map(|situations| Self { situations, ..Self::NONE });
+        let goals = bits(self.goals).map(|goals| Self { goals, ..Self::NONE });
         let tested = bits(self.tested.into()).map(|it| Self { tested: it as u64, ..Self::NONE });
         let served = bits(self.served.0.into());
-        situations
-            .chain(tested)
-            .chain(served.map(|it| Self { served: Served(it as u32), ..Self::NONE }))
+        goals.chain(tested).chain(served.map(|it| Self { served: Served(it as u32), ..Self::NONE }))
     }
 }
 

@@ -1,8 +1,8 @@
 //! The fields of nodes that may grow without end.
 
+use super::collisions::field_of;
 use super::ids::NodeStateId;
 use super::table::{Table, Transition};
-use super::twins::field_of;
 use highwater_base::debug_text::exact_differences;
 use highwater_base::sort;
 use highwater_base::text::cut;
@@ -46,7 +46,7 @@ impl Field {
             }
         }
         // A field outside the hash adds no states.
-        let unhashed = table.twins.fields();
+        let unhashed = table.collisions.fields();
         rises.retain(|field, count| *count >= RISES_MIN && !unhashed.contains(&field.name));
         let mut rises: Vec<_> = rises.into_iter().collect();
         sort::by_key(&mut rises, |(field, count)| (field.counts_unsynced(), Reverse(*count)));

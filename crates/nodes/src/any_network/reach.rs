@@ -1,5 +1,5 @@
-//! The situations that the runs of a rung reach. Some depend on a run's past, which no state keeps. So the exploration
-//! only suggests runs, and a situation counts once the simulator has reached it.
+//! The coverage goals that the runs of a rung reach. Some depend on a run's past, which no state keeps. So the
+//! exploration only suggests runs, and a coverage goal counts once the simulator has reached it.
 
 use super::ids::{StateId, TransitionId};
 use super::path::{self, Suffix};
@@ -7,15 +7,15 @@ use super::search::Search;
 use super::space::Space;
 use super::stop::Stop;
 use super::visited::Visited;
-use crate::checks::situations_of_proofs;
+use crate::checks::goals_of_proofs;
 
-/// A bit for each situation that the simulator reaches, besides the `confirmed` ones.
-pub(super) fn situations(search: &mut Search<'_>, mut confirmed: u128) -> Result<u128, Stop> {
+/// A bit for each coverage goal that the simulator reaches, besides the `confirmed` ones.
+pub(super) fn goals(search: &mut Search<'_>, mut confirmed: u128) -> Result<u128, Stop> {
     let Search { space, visited, suggestions, .. } = search;
     let reported = reported(space);
     for (item, steps) in suggestions.all() {
         for &(state, transition) in steps {
-            if item.situations & reported & !confirmed != 0 {
+            if item.goals & reported & !confirmed != 0 {
                 confirmed |= replay(space, visited, state, transition)?;
             }
         }
@@ -23,12 +23,12 @@ pub(super) fn situations(search: &mut Search<'_>, mut confirmed: u128) -> Result
     Ok(confirmed)
 }
 
-/// A bit for each situation that a proof reports.
+/// A bit for each coverage goal that a proof reports.
 pub(super) fn reported(space: &Space<'_>) -> u128 {
-    situations_of_proofs(space.table.spec()).iter().map(|it| 1 << it.0).sum()
+    goals_of_proofs(space.table.spec()).iter().map(|it| 1 << it.0).sum()
 }
 
-/// The situations of a real run that ends with a step from a visited state.
+/// The coverage goals of a real run that ends with a step from a visited state.
 pub(super) fn replay(
     space: &mut Space<'_>,
     visited: &Visited,

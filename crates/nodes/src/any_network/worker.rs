@@ -96,7 +96,7 @@ impl Job {
         space.table.meter.check().ok()?;
         match &result {
             Ok(_) | Err(Stop::Loss(..)) => Some(result),
-            // A twin that no run reaches may have stood for a real state.
+            // A collision that no run reaches may have stood for a real state.
             Err(Stop::Violation(start, steps)) => {
                 space.monitors.replay(*start, steps).ok()?.is_none().then_some(result)
             }

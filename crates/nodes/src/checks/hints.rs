@@ -80,7 +80,7 @@ pub(crate) fn hint(spec: Spec<'_>, evidence: &Evidence) -> Option<String> {
                 .iter()
                 .any(|it| kind.starts_with(it)) =>
         {
-            let call = match spec.claims.stress().case()?.events().find_map(Event::gray_part)? {
+            let call = match spec.claims.stress().plan()?.events().find_map(Event::gray_part)? {
                 Part::HungDisks => spec.spelled(Call::EXCEPT_HUNG_DISKS),
                 Part::DeafLeaders => spec.spelled(Call::EXCEPT_DEAF_LEADERS),
                 _ => spec.spelled(Call::EXCEPT_BROKEN_LINKS),

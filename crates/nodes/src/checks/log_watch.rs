@@ -4,11 +4,11 @@ use crate::checks::commits::Commit;
 use crate::checks::common::COMMON;
 use crate::checks::electable::Electable;
 use crate::checks::further_epochs::{FurtherEpochs, Pending};
+use crate::checks::goals::Goals;
 use crate::checks::logs::Logs;
 use crate::checks::own::{
     APPLIED_STATE, ELECTABLE, LEADER_BEFORE_COMMIT, LEADER_WRITES, WEAK_READS,
 };
-use crate::checks::situations::Situations;
 use crate::checks::unlogged::Unlogged;
 use crate::checks::weak::WeakRequests;
 use crate::checks::{RecoveryEnd, snapshots};
@@ -296,7 +296,7 @@ impl LogWatch {
         spec: Spec<'_>,
         world: &World,
         (step, effects): (&Step, &Effects),
-        situations: Option<&mut Situations>,
+        goals: Option<&mut Goals>,
         findings: &mut Findings,
     ) {
         let id = step.node().filter(|&id| id != Id::CONTROLLER);
@@ -343,7 +343,7 @@ impl LogWatch {
             self.observe(Event::PacketHandled(packet), findings);
         }
         if let Some(pending) = &pending {
-            self.check_further_epochs(pending, situations, findings);
+            self.check_further_epochs(pending, goals, findings);
         }
         for (id, request, answer) in &effects.answers {
             self.logs.serving = (*id != Id::CONTROLLER).then(|| NodeId::from(*id));
@@ -383,11 +383,11 @@ impl LogWatch {
     fn check_further_epochs(
         &mut self,
         step: &Pending,
-        situations: Option<&mut Situations>,
+        goals: Option<&mut Goals>,
         findings: &mut Findings,
     ) {
-        if let Some(situations) = situations {
-            situations.note_epochs(&step.sighting);
+        if let Some(goals) = goals {
+            goals.note_epochs(&step.sighting);
         }
         let Some(ghost) = &mut self.further_epochs else { return };
         if let Some(evidence) = ghost.check(step, &self.logs) {

@@ -5,6 +5,7 @@ mod commits;
 mod common;
 mod electable;
 mod further_epochs;
+mod goals;
 mod hints;
 mod hosted;
 mod linearizability;
@@ -15,21 +16,20 @@ mod own;
 mod recovery;
 mod recovery_end;
 mod sightings;
-mod situations;
 mod snapshots;
 pub(crate) mod summary;
 mod unlogged;
 mod weak;
 
 pub(crate) use applicable::{left_out, named, properties};
+pub(crate) use goals::{
+    Goal, Goals, OPEN_CHANGE, counter_of, goal_bits, goals, goals_of_proofs, is_limit,
+    kinds_of_tests, name_of, routinely_skipped,
+};
 pub(crate) use hints::{hint, on_controller};
 pub(crate) use names::NodeNames;
 pub(crate) use own::FREE;
 pub(crate) use recovery_end::RecoveryEnd;
-pub(crate) use situations::{
-    OPEN_CHANGE, Situation, Situations, counter_of, is_limit, kinds_of_tests, name_of,
-    routinely_skipped, situation_bits, situations, situations_of_proofs,
-};
 
 use crate::claims::{Part, Spec};
 use crate::world::{Effects, World};
@@ -71,12 +71,12 @@ pub(crate) struct Checks {
     checks_recovery: bool,
     /// The selected invariants, without those that a program has reported as violated.
     selection: Selection,
-    situations: Option<Box<Situations>>,
+    goals: Option<Box<Goals>>,
     /// Whether a fault has hit the controller. Only reports read it.
     pub has_hit_controller: bool,
 }
 
-clone_in_place!(Checks: copied {} cloned { log, clients, commits, checks_recovery, selection, situations, has_hit_controller });
+clone_in_place!(Checks: copied {} cloned { log, clients, commits, checks_recovery, selection, goals, has_hit_controller });
 
 impl Checks {
     pub(crate) fn new(
@@ -94,15 +94,15 @@ impl Checks {
         let clients = selection.contains(LINEARIZABLE).then(Stamped::default);
         let commits = selection.contains(COMMITTED_VALUES).then(Commits::default);
         let checks_recovery = selection.contains(RECOVERY);
-        let situations = (spec.claims.counted_situations != 0)
-            .then(|| Box::new(Situations::new(log.as_deref().map(LogWatch::logs))));
+        let goals = (spec.claims.counted_goals != 0)
+            .then(|| Box::new(Goals::new(log.as_deref().map(LogWatch::logs))));
         let mut checks = Self {
             log,
             clients,
             commits,
             checks_recovery,
             selection,
-            situations,
+            goals,
             has_hit_controller: false,
         };
         checks.check_commits(spec, findings);
@@ -124,12 +124,12 @@ impl Checks {
     }
 
     #[inline]
-    pub(crate) fn situations(&self) -> Option<&Situations> {
-        self.situations.as_deref()
+    pub(crate) fn goals(&self) -> Option<&Goals> {
+        self.goals.as_deref()
     }
 
-    pub(crate) fn situations_mut(&mut self) -> Option<&mut Situations> {
-        self.situations.as_deref_mut()
+    pub(crate) fn goals_mut(&mut self) -> Option<&mut Goals> {
+        self.goals.as_deref_mut()
     }
 
     /// The level of an open request, if that is weak and the log is checked.
@@ -137,9 +137,9 @@ impl Checks {
         self.log.as_ref()?.weak.level(request)
     }
 
-    /// [`Situations::take`].
-    pub(crate) fn take_situations(&mut self) -> u128 {
-        self.situations.as_mut().map_or(0, |it| it.take())
+    /// [`Goals::take`].
+    pub(crate) fn take_goals(&mut self) -> u128 {
+        self.goals.as_mut().map_or(0, |it| it.take())
     }
 
     /// The gravest loss that a selected invariant would report, if recovery ended in this state.
@@ -180,14 +180,14 @@ impl Checks {
         findings: &mut Findings,
     ) {
         if let Some(log) = &mut self.log {
-            let situations = self.situations.as_deref_mut();
+            let goals = self.goals.as_deref_mut();
             COMMON.check(findings, |findings| {
-                log.check(spec, world, (step, effects), situations, findings);
+                log.check(spec, world, (step, effects), goals, findings);
             });
         }
         self.has_hit_controller |= step.hits_controller();
-        if let Some(situations) = &mut self.situations {
-            situations.note(&spec, world, (step, effects), self.log.as_deref().map(LogWatch::logs));
+        if let Some(goals) = &mut self.goals {
+            goals.note(&spec, world, (step, effects), self.log.as_deref().map(LogWatch::logs));
         }
         for &(property, ref violation) in &effects.checks {
             findings.tested[property.index()] += u64::from(self.selection.contains(property));

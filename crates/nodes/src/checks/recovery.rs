@@ -17,8 +17,8 @@ impl Checks {
     }
 
     pub(crate) fn begin_recovery(&mut self, findings: &mut Findings) {
-        if let Some(situations) = &mut self.situations {
-            situations.is_over = true;
+        if let Some(goals) = &mut self.goals {
+            goals.is_over = true;
         }
         if let Some(log) = &mut self.log {
             COMMON.check(findings, |findings| log.observe(Event::RecoveryStarted, findings));
@@ -52,8 +52,8 @@ impl Checks {
         let RecoveryEnd { is_read, is_written, ticks, stuck, .. } = *end;
         let is_exempt =
             end.is_beyond_limits && self.log.as_ref().is_some_and(|log| log.has_reconfigured);
-        if let Some(situations) = &mut self.situations {
-            situations.end(end, is_exempt);
+        if let Some(goals) = &mut self.goals {
+            goals.end(end, is_exempt);
         }
         if unjudged == Some(Reason::SuspectedStall) {
             self.give_up_recovery(findings);

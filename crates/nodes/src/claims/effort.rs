@@ -13,9 +13,9 @@ pub(crate) const ROUNDS_MAX: u64 = 8192;
 pub(crate) struct Effort {
     /// Load, and each kind of failover, get one in this number of runs.
     pub script_period: u64,
-    /// The share of cases. The first runs have more, so that a short search has all kinds.
-    pub cases: &'static [Share],
-    /// One in this number of cases has an outage of several hundred writes.
+    /// The share of liveness tests. The first runs have more, so that a short search has all kinds.
+    pub liveness_tests: &'static [Share],
+    /// One in this number of liveness tests has an outage of several hundred writes.
     pub long_outage_period: u64,
     /// Whether most guided runs leave out recovery.
     pub skips_recovery: bool,
@@ -31,7 +31,7 @@ pub(crate) struct Effort {
     pub compared_steps: u32,
 }
 
-/// From a run on, one in `period` has a case.
+/// From a run on, one in `period` has a liveness test.
 pub(crate) struct Share {
     pub from: u64,
     pub period: u64,
@@ -40,7 +40,7 @@ pub(crate) struct Share {
 /// Nodes in Rust.
 const MODEL: Effort = Effort {
     script_period: 67,
-    cases: &[Share { from: 0, period: 3 }, Share { from: 256, period: 29 }],
+    liveness_tests: &[Share { from: 0, period: 3 }, Share { from: 256, period: 29 }],
     long_outage_period: 61,
     skips_recovery: false,
     skips_idle_timers: false,
@@ -59,38 +59,38 @@ const CODE: Effort = Effort {
     ..MODEL
 };
 
-/// Without a controller, runs are much shorter than a case.
-const RARER_CASES: &[Share] = &[
+/// Without a controller, runs are much shorter than a liveness test.
+const RARER_TESTS: &[Share] = &[
     Share { from: 0, period: 3 },
     Share { from: 256, period: 29 },
     Share { from: 4096, period: 151 },
 ];
-const MODEL_WITHOUT_CONTROLLER: Effort = Effort { cases: RARER_CASES, ..MODEL };
-const CODE_WITHOUT_CONTROLLER: Effort = Effort { cases: RARER_CASES, ..CODE };
+const MODEL_WITHOUT_CONTROLLER: Effort = Effort { liveness_tests: RARER_TESTS, ..MODEL };
+const CODE_WITHOUT_CONTROLLER: Effort = Effort { liveness_tests: RARER_TESTS, ..CODE };
 
 /// A program that keeps instances. It has few runs, and recovery takes half of their time.
 const PROGRAM: Effort = Effort {
     script_period: 23,
-    cases: &[Share { from: 0, period: 3 }, Share { from: 64, period: 19 }],
+    liveness_tests: &[Share { from: 0, period: 3 }, Share { from: 64, period: 19 }],
     long_outage_period: 31,
     skips_recovery: true,
     skips_idle_timers: true,
     ..CODE
 };
 
-/// A program that asks for few cases. One takes as long as ten runs of Kafka's code.
-const FEW_CASES: &[Share] = &[Share { from: 0, period: 47 }];
-const CODE_WITH_FEW_CASES: Effort = Effort { cases: FEW_CASES, ..CODE };
-const PROGRAM_WITH_FEW_CASES: Effort = Effort { cases: FEW_CASES, ..PROGRAM };
+/// A program that asks for few liveness tests. One takes as long as ten runs of Kafka's code.
+const FEW_TESTS: &[Share] = &[Share { from: 0, period: 47 }];
+const CODE_WITH_FEW_TESTS: Effort = Effort { liveness_tests: FEW_TESTS, ..CODE };
+const PROGRAM_WITH_FEW_TESTS: Effort = Effort { liveness_tests: FEW_TESTS, ..PROGRAM };
 
 impl Effort {
     pub(crate) const fn of(setup: &Setup) -> &'static Self {
         if setup.keeps_instances() {
-            return if setup.declared.has_few_cases { &PROGRAM_WITH_FEW_CASES } else { &PROGRAM };
+            return if setup.declared.has_few_cases { &PROGRAM_WITH_FEW_TESTS } else { &PROGRAM };
         }
         let is_code = setup.is_hosted || setup.replica.is_replayed;
         match (is_code, setup.controller.is_some()) {
-            _ if setup.declared.has_few_cases => &CODE_WITH_FEW_CASES,
+            _ if setup.declared.has_few_cases => &CODE_WITH_FEW_TESTS,
             (true, true) => &CODE,
             (true, false) => &CODE_WITHOUT_CONTROLLER,
             (false, true) => &MODEL,
@@ -98,8 +98,12 @@ impl Effort {
         }
     }
 
-    /// The period of cases around this run.
-    pub(crate) fn case_period(&self, run: u64) -> u64 {
-        self.cases.iter().rfind(|share| share.from <= run).expect("the first is from 0").period
+    /// The period of liveness tests around this run.
+    pub(crate) fn liveness_period(&self, run: u64) -> u64 {
+        self.liveness_tests
+            .iter()
+            .rfind(|share| share.from <= run)
+            .expect("the first is from 0")
+            .period
     }
 }

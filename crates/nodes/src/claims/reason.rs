@@ -15,7 +15,7 @@ pub(crate) enum Reason {
     /// A gray failure has not happened, because no node has that role and can be spared.
     NoVictim,
 
-    // The limits of a case.
+    // The limits of a liveness test.
     /// The recovery among its events has not ended.
     NotRecovered,
     /// The node with the hung disk has set no timer of 0 ticks.

@@ -73,8 +73,9 @@ pub(crate) struct Claims {
     pub revision: Revision,
     /// Whether a load need not outlast idle timers. Only a search sets this, and no file has it.
     pub skips_idle_timers: bool,
-    /// A bit for each situation that the checks count. Only a search counts, and in all its configurations the same.
-    pub counted_situations: u64,
+    /// A bit for each coverage goal that the checks count. Only a search counts, and in all its configurations the
+    /// same.
+    pub counted_goals: u64,
 
     /// Whether its users cannot change its code, so that only options are remedies.
     pub is_built_in: bool,
@@ -111,7 +112,7 @@ impl Default for Claims {
             stress: Stress::None,
             revision: Revision::default(),
             skips_idle_timers: false,
-            counted_situations: 0,
+            counted_goals: 0,
             is_built_in: false,
         }
     }
@@ -127,7 +128,7 @@ impl Claims {
     /// Sets [`Claims::stress`], and what the nodes may know of it.
     pub(crate) fn set_stress(&mut self, stress: Stress, setup: &mut Setup) {
         self.stress = stress;
-        setup.ends_under_load = stress == Stress::Load || stress.case().is_some();
+        setup.ends_under_load = stress == Stress::Load || stress.plan().is_some();
     }
 
     /// The longest timeout by the model's declarations alone.
@@ -180,7 +181,7 @@ pub(crate) struct Spec<'m> {
 }
 
 impl Spec<'_> {
-    /// Whether a case can have a slow follower. Its baseline run cuts that follower off.
+    /// Whether a liveness test can have a slow follower. Its baseline run cuts that follower off.
     pub(crate) fn has_slow_followers(self) -> bool {
         self.claims.survives_slow_followers && self.faults.has(Fault::Cut)
     }

@@ -16,8 +16,8 @@ const CANDIDATES: usize = 32;
 /// Each use of an entry counts as this many hits, so that other entries get their turn.
 const HITS_PER_USE: u32 = 4;
 
-/// Fewer entries of [`Family::Situation`] would each take a great share of the runs. They are reported features too.
-const SITUATIONS_MIN: usize = 8;
+/// Fewer entries of [`Family::Goal`] would each take a great share of the runs. They are reported features too.
+const GOALS_MIN: usize = 8;
 
 #[derive(Default)]
 pub(super) struct Corpus {
@@ -64,14 +64,13 @@ impl Corpus {
         for (weight, entries) in weights.iter_mut().zip(&self.entries) {
             *weight *= u32::from(!entries.is_empty());
         }
-        if self.entries[Family::Situation as usize].len() < SITUATIONS_MIN {
-            weights[Family::Situation as usize] = 0;
+        if self.entries[Family::Goal as usize].len() < GOALS_MIN {
+            weights[Family::Goal as usize] = 0;
         }
         let family = weighted(rng, &weights)?;
         // Prefer rarely used entries to rarely hit ones: many runs pass through a race window, but only those that
         // branch there explore it.
-        let is_reported =
-            [Family::Reported, Family::Situation].map(|it| it as usize).contains(&family);
+        let is_reported = [Family::Reported, Family::Goal].map(|it| it as usize).contains(&family);
         let takes_turns = is_reported && rng.chance(3, 4);
         let entries = &mut self.entries[family];
         let candidates = (0..CANDIDATES).map(|_| rng.below(entries.len() as u32) as usize);

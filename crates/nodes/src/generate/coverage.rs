@@ -162,7 +162,7 @@ impl<'m> Coverage<'m> {
                 let all = self.summaries.all();
                 let committed = all.iter().map(|it| it.committed).max().unwrap_or(0);
                 let state = bits([committed > 0, all.iter().any(|it| it.entries > committed)]);
-                hits.add(Family::Situation, &[feature, state, self.simulator.nodes as u64]);
+                hits.add(Family::Goal, &[feature, state, self.simulator.nodes as u64]);
             }
         }
         if outdated != 0 {

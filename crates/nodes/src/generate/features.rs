@@ -22,8 +22,9 @@ pub(super) enum Family {
     Reported,
     /// A kind of message in flight from an epoch that all nodes have forgotten, with the coarse state.
     Forgotten,
-    /// A situation that a program has declared, with the number of nodes, and whether entries are committed or not yet.
-    Situation,
+    /// A coverage goal that a program has declared, with the number of nodes, and whether entries are committed or not
+    /// yet.
+    Goal,
 }
 
 impl Family {

@@ -27,12 +27,12 @@ impl<N: Node> Nodes<N> {
     ) -> Outcome {
         let copy = (OwnGhost::<N>::LOOKS_AT_STEPS && before.is_none()).then(|| cluster.clone());
         cluster.world.note_epochs(self.spec(), step, effects);
-        let counting = ghost.checks.situations();
+        let counting = ghost.checks.goals();
         let look = counting.and_then(|it| it.commands.look(&self.setup, &cluster.world, step));
         let outcome = cluster.apply(self, step, effects, None);
         if !outcome.is_refused() {
-            if let Some((before, situations)) = look.zip(ghost.checks.situations_mut()) {
-                situations.commands.note(&self.setup, &cluster.world, step, before);
+            if let Some((before, goals)) = look.zip(ghost.checks.goals_mut()) {
+                goals.commands.note(&self.setup, &cluster.world, step, before);
             }
             ghost.checks.check(self.spec(), &cluster.world, step, effects, findings);
             if !N::PROPERTIES.is_empty() {
@@ -178,12 +178,12 @@ impl<N: Node> Checked for Nodes<N> {
 
     #[inline]
     fn abstract_state(&self, _cluster: &Cluster<N>, ghost: &Ghost<N>) -> Option<u64> {
-        ghost.checks.situations().map(|it| it.state)
+        ghost.checks.goals().map(|it| it.state)
     }
 
     fn count(&self, _cluster: &Cluster<N>, ghost: &Ghost<N>, counts: &mut [u64]) {
-        if let Some(situations) = ghost.checks.situations() {
-            situations.count(self.spec(), counts);
+        if let Some(goals) = ghost.checks.goals() {
+            goals.count(self.spec(), counts);
         }
     }
 
@@ -202,7 +202,7 @@ impl<N: Node> Checked for Nodes<N> {
             phases[0] = "faults stay as far as enough nodes are left, and a node at a cut link is cut off from all others";
         }
         phases[1] = self.claims.stress().phase_in_words().unwrap_or(phases[1]);
-        let counted = checks::situations(self.spec());
+        let counted = checks::goals(self.spec());
         RunFacts { later_phases: Some(phases), counted }
     }
 

@@ -15,7 +15,7 @@ pub(super) fn stress<N: Node>(claims: &Claims) -> Option<Parameter<Nodes<N>>> {
             STRESS,
             HELP,
             |model: &Nodes<N>| match model.claims.stress() {
-                Stress::Case(case) => case.to_string().into(),
+                Stress::Plan(plan) => plan.to_string().into(),
                 stress => stress.name().into(),
             },
             |model, value| {

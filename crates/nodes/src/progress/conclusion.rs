@@ -1,7 +1,7 @@
 //! Hands the result of a recovery to the checks.
 
 use super::{Recovered, Verdict};
-use crate::checks::{Checks, Situation, Situations};
+use crate::checks::{Checks, Goal, Goals};
 use crate::claims::stress::{NodeFault, Stress, Workload};
 use crate::world::setup::Setup;
 use highwater_engine::vocabulary::Claim;
@@ -15,9 +15,9 @@ pub(crate) fn conclude(
 ) {
     let end = &recovered.end;
     if checks.checks_recovery()
-        && let Some(situations) = checks.situations_mut()
+        && let Some(goals) = checks.goals_mut()
     {
-        count(situations, recovered);
+        count(goals, recovered);
     }
     let stall = recovered.stall().map(|stall| {
         let (kind, words) = stall.evidence(end.ticks, end.missing_service());
@@ -27,28 +27,28 @@ pub(crate) fn conclude(
 }
 
 /// Counts a stress once: as a test of its claims, or under its reason.
-fn count(situations: &mut Situations, recovered: &Recovered) {
+fn count(goals: &mut Goals, recovered: &Recovered) {
     match (recovered.verdict, recovered.stress) {
         (None | Some(Verdict::Violated(_)), _) | (_, Stress::None) => {}
-        (Some(Verdict::NotJudged(reason)), _) => situations.reach(reason.into(), true),
+        (Some(Verdict::NotJudged(reason)), _) => goals.reach(reason.into(), true),
         (Some(Verdict::Held), stress) => {
-            situations.reach(Situation::Load, stress.tests(Claim::Load));
-            situations.reach(Situation::Failover, stress.tests(Claim::Failover));
-            situations.reach(Situation::Responsive, stress.tests(Claim::Responsive));
-            situations.reach(Situation::EarlierRequests, stress.tests(Claim::EarlierRequests));
-            if let Some(case) = stress.case().filter(|it| it.workload > Workload::Idle) {
-                let writes = !case.workload.only_reads();
-                situations.reach(Situation::JudgedLoad, case.workload.is_load() && writes);
+            goals.reach(Goal::Load, stress.tests(Claim::Load));
+            goals.reach(Goal::Failover, stress.tests(Claim::Failover));
+            goals.reach(Goal::Responsive, stress.tests(Claim::Responsive));
+            goals.reach(Goal::EarlierRequests, stress.tests(Claim::EarlierRequests));
+            if let Some(plan) = stress.plan().filter(|it| it.workload > Workload::Idle) {
+                let writes = !plan.workload.only_reads();
+                goals.reach(Goal::JudgedLoad, plan.workload.is_load() && writes);
                 let has_slow_node = recovered.outage.has_slow_node();
-                situations.reach(Situation::NotDelayed, has_slow_node && case.workload.is_load());
-                situations.reach(Situation::ServedWithLatency, case.latency().ticks > 1);
-                situations.reach(Situation::ServedInOutage, !recovered.outage.is_none());
-                situations.reach(Situation::ServedOneWay, !recovered.outage.one_way().is_empty());
+                goals.reach(Goal::NotDelayed, has_slow_node && plan.workload.is_load());
+                goals.reach(Goal::ServedWithLatency, plan.latency().ticks > 1);
+                goals.reach(Goal::ServedInOutage, !recovered.outage.is_none());
+                goals.reach(Goal::ServedOneWay, !recovered.outage.one_way().is_empty());
                 for (_, fault) in recovered.outage.each() {
                     let is_link = matches!(fault, NodeFault::BrokenLink(..));
-                    situations.reach(Situation::ServedDespiteLink, is_link);
-                    situations.reach(Situation::ServedDespiteDeafness, fault.hears_no_replica());
-                    situations.reach(Situation::ServedDespiteDisk, fault == NodeFault::HungDisk);
+                    goals.reach(Goal::ServedDespiteLink, is_link);
+                    goals.reach(Goal::ServedDespiteDeafness, fault.hears_no_replica());
+                    goals.reach(Goal::ServedDespiteDisk, fault == NodeFault::HungDisk);
                 }
             }
         }

@@ -5,18 +5,18 @@
 //! |-|-|
 //! | [`driver`] | takes all steps, and keeps the clock, the lasting faults and the log of requests |
 //! | [`scripts`] | play the usual recovery, load and failover |
-//! | [`case`] | plays a case of `responsive`, and observes the cluster |
-//! | [`clients`] | send the requests of a case, retry and back off |
+//! | [`liveness`] | plays a test of `responsive`, and observes the cluster |
+//! | [`clients`] | send the requests of a liveness test, retry and back off |
 //! | [`judge`] | turns observations into a verdict |
 //! | [`report`] | explains a stall |
 //!
 //! It all consists of ordinary steps, so a violation in it can be written out and shrunk.
 
-mod case;
 mod clients;
 mod conclusion;
 mod driver;
 mod judge;
+mod liveness;
 pub(crate) mod report;
 mod scripts;
 mod unjudged;
@@ -44,8 +44,8 @@ fn play(driver: &mut Driver<'_>) -> Result<Recovered, Halt> {
         return Ok(Recovered::default());
     }
     let mut recovery = Recovery::default();
-    let (verdict, outage) = match driver.claims.stress().case() {
-        Some(case) => case::play(driver, &mut recovery, case)?,
+    let (verdict, outage) = match driver.claims.stress().plan() {
+        Some(plan) => liveness::play(driver, &mut recovery, plan)?,
         None => (scripts::play(driver, &mut recovery)?, Outage::default()),
     };
     let service = driver.requests().service();
@@ -73,7 +73,9 @@ fn play(driver: &mut Driver<'_>) -> Result<Recovered, Halt> {
 /// Whether a change of the voters is under way, and outlasts some timeouts. Recovery itself does not wait for it.
 fn has_open_change(driver: &Driver<'_>) -> bool {
     let ends = |copy: &mut Driver<'_>| {
-        case::await_change(copy, true, |simulator, world| Some(changes_voters(simulator, world)))
+        liveness::await_change(copy, true, |simulator, world| {
+            Some(changes_voters(simulator, world))
+        })
     };
     changes_voters(driver.simulator, driver.world()) && driver.dry_run(ends) != Some(true)
 }

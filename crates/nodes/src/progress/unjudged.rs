@@ -5,7 +5,7 @@ use crate::claims::{Reason, Spec};
 use crate::progress::report::remedy;
 use crate::progress::{Recovered, Timeout};
 use highwater_engine::result::{Cause, Gap};
-use highwater_engine::test_scope::counter_in_words;
+use highwater_engine::vocabulary::counters::counter_in_words;
 
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Unjudged {

@@ -1,4 +1,4 @@
-//! Chooses the nodes that the faults of a case hit.
+//! Chooses the nodes that the faults of a liveness test hit.
 
 use crate::Id;
 use crate::claims::stress::{Link, NodeFault, Target};

@@ -34,7 +34,7 @@ pub struct Hosted {
     pub keeps_rules: bool,
     /// The coverage features of a node's last step, as digests.
     pub features: Option<Features>,
-    /// The features that reports count as situations, each with its name; at most 64.
+    /// The features that reports count as coverage goals, each with its name; at most 64.
     pub situations: Vec<(u64, &'static str)>,
     /// The invariants that the nodes check themselves: names and statements.
     pub invariants: Vec<(&'static str, &'static str)>,
@@ -46,7 +46,7 @@ pub struct Hosted {
     pub only_assertions: bool,
     /// Whether reports count offsets from 0.
     pub counts_from_zero: bool,
-    /// Whether a search should draw few cases of `responsive`, because each takes long.
+    /// Whether a search should draw few liveness tests of `responsive`, because each takes long.
     pub has_few_cases: bool,
     /// Returns the limit that a step has exceeded so far, if one has.
     pub exceeded_limit: Option<fn() -> Option<String>>,

@@ -1,5 +1,5 @@
-//! A Raft group on the simulation kernel of [`highwater_ticks::kernel`]: nodes elect a leader, which replicates its log to a
-//! majority.
+//! A Raft group on the simulation kernel of [`highwater_ticks::kernel`]: nodes elect a leader, which replicates its log
+//! to a majority.
 //!
 //! [`RaftCluster`] is the API for callers, with names and byte strings. [`RaftGroup`] is the same group with small ids.
 //! `PROTOCOL.md` (below) specifies each step; comments refer to its sections.

@@ -4,9 +4,8 @@ use super::{Coverage, counters_in};
 use crate::report::summary::{many, unreached};
 use highwater_base::text::counted;
 use highwater_engine::result::{Cause, CheckResult, Gap};
-use highwater_engine::test_scope::{
-    COMMANDS_GIVEN, COMMANDS_WITH_EFFECT, KindOfTests, TestScope, counter_in_words,
-};
+use highwater_engine::test_scope::{COMMANDS_GIVEN, COMMANDS_WITH_EFFECT, KindOfTests, TestScope};
+use highwater_engine::vocabulary::counters::counter_in_words;
 
 impl Coverage {
     /// The result without findings. `untested` are the invariants and claims that count as such.
@@ -20,7 +19,7 @@ impl Coverage {
         // These gaps would only repeat an earlier one.
         let limits: Vec<_> =
             never_judged.iter().flat_map(|it| &it.limits).map(|it| counter_in_words(it)).collect();
-        gaps.extend(self.skipped(false).filter(|it| !limits.contains(&it.subject)));
+        gaps.extend(self.skipped(false).filter(|it| !limits.contains(&&*it.subject)));
         let remedies: Vec<_> = gaps.iter().filter_map(|it| it.remedy.clone()).collect();
         let is_news = |it: &&Gap| it.reason.as_ref().is_none_or(|why| !remedies.contains(why));
         gaps.extend(self.commands_without_effect());
@@ -86,7 +85,7 @@ impl Coverage {
                 let words = counter_in_words(&name);
                 let brief = words.split([';', '(']).next().unwrap_or_default();
                 let brief = brief.split(", because").next().unwrap_or_default().trim_end();
-                let gap = Cause::NotJudged.gap(&words).in_brief(brief);
+                let gap = Cause::NotJudged.gap(words).in_brief(brief);
                 Gap { remedy: self.remedies.get(&name).cloned(), sequences: Some(count), ..gap }
             })
         })

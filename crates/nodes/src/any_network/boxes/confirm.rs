@@ -42,15 +42,15 @@ pub(super) fn coverage(
     real: &mut Coverage,
 ) -> Result<Option<Suspect>, Stop> {
     let reported = reach::reported(space);
-    for (item, suspects) in boxes.suggestions.all().filter(|it| it.0.situations & !reported == 0) {
+    for (item, suspects) in boxes.suggestions.all().filter(|it| it.0.goals & !reported == 0) {
         let mut has_real_step = false;
         for &suspect in suspects {
             if !real.includes(item) {
                 has_real_step |= follow(space, boxes, suspect, real)?;
             }
         }
-        // As in the exact search, a real step may lack a situation, if that depends on the past.
-        let depends_on_past = has_real_step && item.situations != 0;
+        // As in the exact search, a real step may lack a coverage goal, if that depends on the past.
+        let depends_on_past = has_real_step && item.goals != 0;
         if !depends_on_past && !real.includes(item) {
             return Ok(Some(suspects[0]));
         }
@@ -70,9 +70,9 @@ fn follow(
     space.monitors.coverage = Coverage::NONE;
     let mut search = Guided::new(space, boxes, suspect)?;
     let goal = search.find_goal(space)?;
-    real.add(Coverage { situations: 0, ..space.monitors.coverage });
+    real.add(Coverage { goals: 0, ..space.monitors.coverage });
     if let Some((state, Some(step))) = goal {
-        real.situations |= reach::replay(space, &search.visited, state, step)?;
+        real.goals |= reach::replay(space, &search.visited, state, step)?;
     }
     Ok(goal.is_some())
 }

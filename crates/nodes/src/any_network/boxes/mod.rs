@@ -13,7 +13,7 @@
 //! | [`exits`] | the steps of a set that the checks can see |
 //! | [`visited`] | the boxes so far |
 //! | [`search`] | takes each exit of each box |
-//! | [`confirm`] | looks for a real run behind an alarm, or behind a reached situation |
+//! | [`confirm`] | looks for a real run behind an alarm, or behind a reached coverage goal |
 //! | [`tracking`] | makes the boxes tighter after a false alarm |
 
 mod closures;
@@ -57,7 +57,7 @@ pub(super) fn prove(
             confirm::alarm(space, &boxes, alarm)?;
             alarm
         } else {
-            real.situations |= audit(space, &boxes)?;
+            real.goals |= audit(space, &boxes)?;
             match confirm::coverage(space, &boxes, &mut real)? {
                 Some(unreached) => unreached,
                 None => return Ok((boxes, real)),
@@ -82,11 +82,11 @@ fn refine(table: &Table<'_>, boxes: &Boxes, suspect: Suspect, tracked: &mut Trac
 }
 
 /// The audits of the exact search. A flaw may be in a state that no run reaches, so it only ends the boxes. Returns
-/// a bit for each situation of the random runs.
+/// a bit for each coverage goal of the random runs.
 fn audit(space: &mut Space<'_>, boxes: &Boxes) -> Result<u128, Stop> {
     let runs = audit::runs_after(space.table.meter.work);
     audit::repeat_steps(&mut space.table)?;
-    if !audit::compare_twins(&mut space.table)? {
+    if !audit::compare_collisions(&mut space.table)? {
         return Err(Stop::Limit(UNDECIDED));
     }
     let covers = |space: &mut Space<'_>, state: &_, monitor| boxes.covers(space, state, monitor);

@@ -8,7 +8,7 @@ use super::super::search::Search;
 use super::super::subject::ErasedModel;
 use super::super::visited::State;
 use super::{Stop, built_in, configuration, for_protocols, searched, within_states};
-use crate::checks::situation_bits;
+use crate::checks::goal_bits;
 use crate::{Answer, Id, Io, LogNode, LogView, Node, Nodes, Request, Value};
 use highwater_base::parallel::lock;
 use highwater_base::test_size::sized;
@@ -220,7 +220,7 @@ impl LogNode for Gossip {
 
 fn model(habits: &[&str]) -> Nodes<Gossip> {
     let mut model = Nodes::new(2, Habits::default()).with_log_invariants();
-    model.claims.counted_situations = situation_bits(model.spec());
+    model.claims.counted_goals = goal_bits(model.spec());
     habits.iter().fold(model, |model, habit| with_rule(&model, habit).unwrap())
 }
 
@@ -273,7 +273,7 @@ fn a_message_from_the_future_ends_only_the_boxes() {
 }
 
 #[test]
-fn only_real_runs_reach_situations_and_serve_requests() {
+fn only_real_runs_reach_goals_and_serve_requests() {
     for (habits, is_real) in
         [(&["serves"][..], false), (&["serves", "shows"], false), (&["serves", "wavers"], true)]
     {

@@ -267,7 +267,7 @@ fn a_rung_is_idle_if_no_request_succeeds() {
 }
 
 #[test]
-fn situations_are_those_of_runs_within_the_bounds() {
+fn goals_are_those_of_runs_within_the_bounds() {
     let reached = |bounds| rung(&model(2, &[]).linearizable(), bounds, Selection::NONE).reached;
     assert_eq!(reached("crash=2"), ["all nodes are down at once"]);
     assert_eq!(reached("write=1,crash=1"), ["a node crashes while a request is open"]);

@@ -62,7 +62,7 @@ impl Hosted {
         if io.context.setup.counts_restarts { io.nonce() } else { 0 }
     }
 
-    /// Whether this run ends with steady writes, or with a case of [`Nodes::responsive`].
+    /// Whether this run ends with steady writes, or with a liveness test of [`Nodes::responsive`].
     pub fn ends_under_load<N: Node>(io: &Io<'_, N>) -> bool {
         io.context.setup.ends_under_load
     }

@@ -1,4 +1,4 @@
-//! The lasting faults of a case.
+//! The lasting faults of a liveness test.
 
 use crate::{Fault, Id};
 use highwater_engine::collections::Set;
@@ -136,7 +136,7 @@ impl fmt::Display for NodeFault {
 }
 
 impl Link {
-    /// All, by their names in a case.
+    /// All, by their names in a plan.
     pub(crate) const NAMED: [(&'static str, Self); 11] = {
         use Direction::{Both, Incoming, Outgoing};
         use Target::{Controller, Follower, Leader};

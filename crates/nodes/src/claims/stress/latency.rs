@@ -1,6 +1,6 @@
-//! The time that healthy messages take in a case.
+//! The time that healthy messages take in a liveness test.
 
-use super::case::{name, named};
+use super::plan::{name, named};
 use std::fmt;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

@@ -1,14 +1,14 @@
 //! The test of progress at the end of a run. It is a parameter, so scenarios keep it, and shrinking simplifies it.
 
-mod case;
 mod fault;
 mod latency;
 mod needs;
+mod plan;
 mod revision;
 
-pub(crate) use case::{Case, Event, Workload};
 pub(crate) use fault::{Link, NodeFault, Target};
 pub(crate) use latency::{Latency, Spread};
+pub(crate) use plan::{Event, TestPlan, Workload};
 pub(crate) use revision::Revision;
 
 use highwater_engine::vocabulary::Claim;
@@ -24,14 +24,14 @@ pub(crate) enum Stress {
     Load,
     LeaderDies,
     FollowerDies,
-    /// A search draws a case for each run. Other commands take the simplest.
-    AnyCase,
-    Case(Case),
+    /// A search draws a liveness test for each run. Other commands take the simplest.
+    AnyPlan,
+    Plan(TestPlan),
 }
 
 impl Stress {
     const NAMED: [Self; 5] =
-        [Self::None, Self::Load, Self::LeaderDies, Self::FollowerDies, Self::AnyCase];
+        [Self::None, Self::Load, Self::LeaderDies, Self::FollowerDies, Self::AnyPlan];
     pub(crate) const NAMES: [&'static str; 5] =
         ["none", "load", "leader-dies", "follower-dies", "responsive"];
 
@@ -41,14 +41,14 @@ impl Stress {
 
     pub(crate) fn parse(text: &str) -> Result<Self, String> {
         let named = Self::NAMED.into_iter().find(|it| it.name() == text);
-        named.map_or_else(|| Case::parse(text, &Self::NAMES).map(Self::Case), Ok)
+        named.map_or_else(|| TestPlan::parse(text, &Self::NAMES).map(Self::Plan), Ok)
     }
 
     #[inline]
-    pub(crate) fn case(self) -> Option<Case> {
+    pub(crate) fn plan(self) -> Option<TestPlan> {
         match self {
-            Self::AnyCase => Some(Case::new([], Workload::SequentialWrites)),
-            Self::Case(case) => Some(case),
+            Self::AnyPlan => Some(TestPlan::new([], Workload::SequentialWrites)),
+            Self::Plan(plan) => Some(plan),
             _ => None,
         }
     }
@@ -58,30 +58,30 @@ impl Stress {
         match claim {
             Claim::Load => self == Self::Load,
             Claim::Failover => matches!(self, Self::LeaderDies | Self::FollowerDies),
-            Claim::Responsive => self.case().is_some_and(|it| it.workload != Workload::NoClients),
-            Claim::EarlierRequests => self.case().is_some(),
+            Claim::Responsive => self.plan().is_some_and(|it| it.workload != Workload::NoClients),
+            Claim::EarlierRequests => self.plan().is_some(),
         }
     }
 
     /// Whether nothing heals at the end of the run.
     pub(crate) fn keeps_faults(self) -> bool {
         let takes_steps = |it: &Event| !matches!(it, Event::BelowMinimum | Event::Latency(_));
-        self.case().is_some_and(|it| it.events().find(takes_steps) != Some(Event::Recover))
+        self.plan().is_some_and(|it| it.events().find(takes_steps) != Some(Event::Recover))
     }
 
     pub(crate) fn goes_below_minimum(self) -> bool {
-        self.case().is_some_and(|it| it.has(Event::BelowMinimum))
+        self.plan().is_some_and(|it| it.has(Event::BelowMinimum))
     }
 
     pub(crate) fn complexity(self) -> u64 {
-        u64::from(self != Self::None) + self.case().map_or(0, Case::complexity)
+        u64::from(self != Self::None) + self.plan().map_or(0, TestPlan::complexity)
     }
 
     /// The recovery phase in pictures, if it is not the usual one.
     pub(crate) fn phase_in_words(self) -> Option<&'static str> {
         Some(match self {
             Self::None => return None,
-            Self::AnyCase | Self::Case(_) => match self.case()?.workload {
+            Self::AnyPlan | Self::Plan(_) => match self.plan()?.workload {
                 Workload::NoClients | Workload::Idle => "time passes, and clients stop sending",
                 Workload::SequentialWrites => "time passes, and a client sends one write at a time",
                 Workload::SequentialReads => "time passes, and a client sends one read at a time",

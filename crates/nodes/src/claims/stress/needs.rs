@@ -1,7 +1,7 @@
 //! The claims and faults that a stress needs.
 
 use crate::Fault;
-use crate::claims::stress::{Case, Event, Link, NodeFault, Stress, Target, Workload};
+use crate::claims::stress::{Event, Link, NodeFault, Stress, Target, TestPlan, Workload};
 use crate::claims::{Part, Spec};
 use crate::interface::call::Call;
 use crate::world::setup::Setup;
@@ -39,7 +39,7 @@ impl Need {
 impl Stress {
     /// What a model would need for this stress.
     pub(crate) fn lacks(self, spec: Spec<'_>) -> Option<Need> {
-        let case = match self {
+        let plan = match self {
             Self::None => return None,
             Self::Load if !spec.claims.checks(Part::Loads) => return Some(Need::Part(Part::Loads)),
             Self::Load => {
@@ -49,12 +49,12 @@ impl Stress {
             Self::LeaderDies | Self::FollowerDies => {
                 return (!spec.claims.fails_over).then_some(Need::Claim(Call::FAILING_OVER));
             }
-            Self::AnyCase => {
+            Self::AnyPlan => {
                 return (!spec.claims.is_responsive).then_some(Need::Claim(Call::RESPONSIVE));
             }
-            Self::Case(case) => case,
+            Self::Plan(plan) => plan,
         };
-        match case.workload {
+        match plan.workload {
             Workload::NoClients if !spec.claims.answers_every_request => {
                 Some(Need::Claim(Call::ANSWERING_EVERY_REQUEST))
             }
@@ -63,7 +63,7 @@ impl Stress {
                 Some(Need::Part(Part::Loads))
             }
             workload if workload.only_reads() && !spec.has_reads => Some(Need::Reads),
-            _ => case.events().find_map(|it| it.lacks_claim(spec)),
+            _ => plan.events().find_map(|it| it.lacks_claim(spec)),
         }
     }
 
@@ -73,14 +73,14 @@ impl Stress {
             Self::LeaderDies | Self::FollowerDies => {
                 Event::Hit(Target::Leader, NodeFault::Down).lacks_fault(spec)
             }
-            _ => self.case()?.events().find_map(|it| it.lacks_fault(spec)),
+            _ => self.plan()?.events().find_map(|it| it.lacks_fault(spec)),
         }
     }
 
     pub(crate) fn simpler(self, spec: Spec<'_>) -> Vec<Self> {
-        let cases = self.case().into_iter().flat_map(Case::simpler).map(Self::Case);
-        let cases = cases.filter(|it| it.lacks(spec).is_none() && it.lacks_fault(spec).is_none());
-        (self != Self::None).then_some(Self::None).into_iter().chain(cases).collect()
+        let plans = self.plan().into_iter().flat_map(TestPlan::simpler).map(Self::Plan);
+        let plans = plans.filter(|it| it.lacks(spec).is_none() && it.lacks_fault(spec).is_none());
+        (self != Self::None).then_some(Self::None).into_iter().chain(plans).collect()
     }
 }
 
@@ -121,7 +121,7 @@ impl Event {
             Self::Latency(latency) if latency.ticks > spec.claims.latency.unwrap_or(1) => {
                 Some(Need::Latency(latency.ticks))
             }
-            // A case may name a gray failure without the claim, so that users can try one before they make it.
+            // A liveness test may name a gray failure without the claim, so that users can try one before they make it.
             _ => spec.claims.exception_of(self.gray_part()?).map(Need::Part),
         }
     }

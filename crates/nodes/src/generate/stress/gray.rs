@@ -1,4 +1,4 @@
-//! Draws the cases of gray failures: a broken link or a hung disk that lasts.
+//! Draws the liveness tests of gray failures: a broken link or a hung disk that lasts.
 
 use crate::claims::Spec;
 use crate::claims::stress::{Event, Link, NodeFault, Target};
@@ -20,7 +20,8 @@ pub(super) fn faults(spec: Spec<'_>) -> Vec<Event> {
     of_nodes.into_iter().chain(links).filter(|it| it.is_possible(spec)).collect()
 }
 
-/// Draws the events around a gray failure. A case that is `plain` has it in a whole cluster, where nothing exempts it.
+/// Draws the events around a gray failure. A liveness test that is `plain` has it in a whole cluster, where nothing
+/// exempts it.
 pub(super) fn events(fault: Event, is_plain: bool, dice: &mut Dice) -> Vec<Event> {
     use Event::{Change, Heal, Hit, Recover, Wait, Writes};
     if is_plain {

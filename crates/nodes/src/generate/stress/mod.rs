@@ -4,7 +4,9 @@ mod gray;
 
 use crate::Fault;
 use crate::claims::effort::Effort;
-use crate::claims::stress::{Case, Event, Latency, NodeFault, Spread, Stress, Target, Workload};
+use crate::claims::stress::{
+    Event, Latency, NodeFault, Spread, Stress, Target, TestPlan, Workload,
+};
 use crate::claims::{Part, Spec};
 use highwater_base::dice::Dice;
 
@@ -17,40 +19,40 @@ const EARLIER_REQUESTS_PERIOD: u64 = 7;
 /// One in this number of the rest ends with faults and a request, which no later request helps to an answer.
 const LAST_REQUEST_PERIOD: u64 = 13;
 
-/// The number of the first case with a long outage.
+/// The number of the first liveness test with a long outage.
 const FIRST_LONG_OUTAGE: u64 = 13;
 
-/// Without reads, the last of this number of cases has no clients.
+/// Without reads, the last of this number of liveness tests has no clients.
 const IDLE_PERIOD: u64 = 5;
 
 /// One in this number of loads has a slow follower, and no other fault.
 const SLOW_PERIOD: u64 = 4;
 
-/// Of this number of cases, six have a latency.
+/// Of this number of liveness tests, six have a latency.
 const LATENCY_PERIOD: u64 = 11;
 
 impl Stress {
     /// The stress of a sequence, given the model's. It takes nothing from `rng`, so the run's steps stay the same.
     pub(crate) fn of_sequence(self, spec: Spec<'_>, rng: &Dice, index: u64) -> Self {
         let dice = || Dice::new(rng.clone().below(u32::MAX).into(), index);
-        let drawn = |turn| Self::Case(case(spec, turn, &mut dice()));
+        let drawn = |turn| Self::Plan(plan(spec, turn, &mut dice()));
         let gray_faults = gray::faults(spec);
-        let gray = |turn| Self::Case(gray_case(spec, &gray_faults, turn, &mut dice()));
+        let gray = |turn| Self::Plan(gray_plan(spec, &gray_faults, turn, &mut dice()));
         match self {
             Self::None => {}
-            Self::AnyCase if gray_faults.is_empty() => return drawn(index),
-            Self::AnyCase if index.is_multiple_of(2) => return drawn(index / 2),
-            Self::AnyCase => return gray(index / 2),
+            Self::AnyPlan if gray_faults.is_empty() => return drawn(index),
+            Self::AnyPlan if index.is_multiple_of(2) => return drawn(index / 2),
+            Self::AnyPlan => return gray(index / 2),
             _ => return self,
         }
         let effort = Effort::of(&spec);
-        let period = effort.case_period(index);
+        let period = effort.liveness_period(index);
         let stress = match Self::reserved(effort, index) {
             Self::None if spec.claims.answers_every_request && index % LAST_REQUEST_PERIOD == 5 => {
-                Self::Case(last_request(spec, &mut dice()))
+                Self::Plan(last_request(spec, &mut dice()))
             }
             stress if stress.lacks(spec).is_some() => Self::None,
-            Self::AnyCase => drawn(index / period),
+            Self::AnyPlan => drawn(index / period),
             stress => stress,
         };
         // Gray failures take only runs that would have no stress.
@@ -62,25 +64,25 @@ impl Stress {
 
     /// The only stress that a run may have. That depends on no claim, so one claim takes no runs from another.
     fn reserved(effort: &Effort, index: u64) -> Self {
-        let has_case = |index: u64| index % effort.case_period(index) == 1;
-        if has_case(index) {
-            return Self::AnyCase;
+        let has_plan = |index: u64| index % effort.liveness_period(index) == 1;
+        if has_plan(index) {
+            return Self::AnyPlan;
         }
         let first = index - index % effort.script_period + FIRST_SCRIPT;
-        let free = (first..=index).filter(|&it| !has_case(it));
+        let free = (first..=index).filter(|&it| !has_plan(it));
         let mut scripts = [Self::Load, Self::LeaderDies, Self::FollowerDies].into_iter().zip(free);
         match scripts.find(|&(_, run)| run == index) {
             Some((script, _)) => script,
             None if index.is_multiple_of(EARLIER_REQUESTS_PERIOD) => {
-                Self::Case(Case::new([Event::Recover], Workload::NoClients))
+                Self::Plan(TestPlan::new([Event::Recover], Workload::NoClients))
             }
             None => Self::None,
         }
     }
 }
 
-/// Draws case number `turn`.
-fn case(spec: Spec<'_>, turn: u64, dice: &mut Dice) -> Case {
+/// Draws liveness test number `turn`.
+fn plan(spec: Spec<'_>, turn: u64, dice: &mut Dice) -> TestPlan {
     // With reads, `lone-read` tests the catch-up without writes.
     let is_idle = !spec.has_reads && spec.must_catch_up() && turn % IDLE_PERIOD == IDLE_PERIOD - 1;
     let is_long =
@@ -100,17 +102,17 @@ fn case(spec: Spec<'_>, turn: u64, dice: &mut Dice) -> Case {
         events(spec, dice)
     };
     events.retain(|it| it.is_possible(spec));
-    // A latency widens the bound beside a slow follower, so fewer such cases have one.
+    // A latency widens the bound beside a slow follower, so fewer such liveness tests have one.
     if let Some(latency) = latency(spec, turn, dice)
         && (!is_slow || dice.chance(1, 2))
     {
         events.insert(0, Event::Latency(latency));
     }
-    Case::new(events, workload)
+    TestPlan::new(events, workload)
 }
 
-/// Draws gray case number `turn`. The faults take turns, so that a short search has each.
-fn gray_case(spec: Spec<'_>, faults: &[Event], turn: u64, dice: &mut Dice) -> Case {
+/// Draws gray liveness test number `turn`. The faults take turns, so that a short search has each.
+fn gray_plan(spec: Spec<'_>, faults: &[Event], turn: u64, dice: &mut Dice) -> TestPlan {
     let round = turn / faults.len() as u64;
     // Other stresses take some turns, and must not take the same fault in each round.
     let fault = faults[((turn + round) % faults.len() as u64) as usize];
@@ -119,11 +121,11 @@ fn gray_case(spec: Spec<'_>, faults: &[Event], turn: u64, dice: &mut Dice) -> Ca
     if let Some(latency) = latency(spec, dice.below(LATENCY_PERIOD as u32).into(), dice) {
         events.insert(0, Event::Latency(latency));
     }
-    Case::new(events, workload(spec, dice.below(u32::MAX).into()))
+    TestPlan::new(events, workload(spec, dice.below(u32::MAX).into()))
 }
 
 /// Draws faults, and a request after the last.
-fn last_request(spec: Spec<'_>, dice: &mut Dice) -> Case {
+fn last_request(spec: Spec<'_>, dice: &mut Dice) -> TestPlan {
     use Event::{Change, Heal, Hit, Writes};
     let mut events = if spec.log.is_some() && dice.chance(2, 3) {
         // A follower returns, and fails again while it catches up.
@@ -134,7 +136,7 @@ fn last_request(spec: Spec<'_>, dice: &mut Dice) -> Case {
         events(spec, dice)
     };
     events.push(dice.pick(&[Event::Write, Event::Write, Event::Read]));
-    Case::new(events.into_iter().filter(|it| it.is_possible(spec)), Workload::NoClients)
+    TestPlan::new(events.into_iter().filter(|it| it.is_possible(spec)), Workload::NoClients)
 }
 
 fn latency(spec: Spec<'_>, turn: u64, dice: &mut Dice) -> Option<Latency> {

@@ -128,13 +128,13 @@ fn of_exploration(spec: Spec<'_>) -> Vec<Topic> {
     if spec.claims.fails_over {
         open.push((Claim::Failover.name().into(), of_failover.into()));
     }
-    let of_cases = spec
+    let of_plans = spec
         .claims
         .stress()
-        .case()
+        .plan()
         .map_or(remedy.into(), |it| format!("in liveness tests other than {it}"));
     if spec.claims.is_responsive {
-        open.push((Claim::Responsive.name().into(), of_cases));
+        open.push((Claim::Responsive.name().into(), of_plans));
     }
     open
 }

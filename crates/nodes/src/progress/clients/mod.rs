@@ -1,4 +1,4 @@
-//! The clients of a case. They send requests, retry and back off; they neither pass time nor judge.
+//! The clients of a liveness test. They send requests, retry and back off; they neither pass time nor judge.
 
 mod saturation;
 mod streams;

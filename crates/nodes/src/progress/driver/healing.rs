@@ -7,7 +7,7 @@ use crate::{Id, Limit, Step};
 use highwater_engine::collections::Set;
 use highwater_engine::model::Outcome;
 
-/// Heals all links, and restarts all nodes except those that stay down to test `serving_while_down`. A case of
+/// Heals all links, and restarts all nodes except those that stay down to test `serving_while_down`. A liveness test of
 /// `responsive` decides by itself which faults last.
 pub(crate) fn stop_faults(spec: Spec<'_>, executor: &mut dyn Executor) -> Result<(), Halt> {
     if spec.claims.stress().keeps_faults() {

@@ -16,7 +16,8 @@ const TIMER_ROUNDS_MAX: u32 = 8;
 /// With a latency, the longest timeout counts as at least this number of messages in a row.
 const HOPS_PER_TIMEOUT: u64 = 8;
 
-/// The limit of the longest timeout in a case. Beyond it, no timer may fit more than [`FIRINGS_MAX`] times into that.
+/// The limit of the longest timeout in a liveness test. Beyond it, no timer may fit more than [`FIRINGS_MAX`] times
+/// into that.
 const TIMEOUT_MAX: u64 = 500_000;
 const FIRINGS_MAX: u64 = 65_535;
 
@@ -93,7 +94,7 @@ impl Driver<'_> {
         Timeout::of(self.spec(), self.world(), nodes, latency)
     }
 
-    /// Ends a case that would take millions of steps, because it must wait for T many times.
+    /// Ends a liveness test that would take millions of steps, because it must wait for T many times.
     pub(crate) fn require_short_timeout(&self, latency: Latency) -> Result<(), Halt> {
         let world = self.world();
         let ticks = Timeout::of(self.spec(), world, self.simulator.all(), latency.ticks).ticks;

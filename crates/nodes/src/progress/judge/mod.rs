@@ -1,7 +1,7 @@
 //! Judges the claim `responsive`: once the healthy nodes have had time to settle, they answer, serve and replicate.
 //!
-//! The time to settle is generous, and most runs need little of it. So a case holds as soon as service has been good for
-//! a while. A [`Failure`] counts only if it also happens after that whole time, and has no [`exemption`].
+//! The time to settle is generous, and most runs need little of it. So a liveness test holds as soon as service has
+//! been good for a while. A [`Failure`] counts only if it also happens after that whole time, and has no [`exemption`].
 //!
 //! This module reads observations, and takes no steps.
 
@@ -41,7 +41,7 @@ pub(crate) enum Verdict<V = Stall> {
 }
 
 impl Verdict<Failure> {
-    /// The verdict on a case that has left something open on its way.
+    /// The verdict on a liveness test that has left something open on its way.
     pub(super) fn despite(self, inconclusive: Option<Reason>) -> Self {
         match (self, inconclusive) {
             (Self::Held, Some(inconclusive)) => Self::NotJudged(inconclusive),
@@ -53,7 +53,7 @@ impl Verdict<Failure> {
     }
 }
 
-/// How the clients of a case have fared.
+/// How the clients of a liveness test have fared.
 pub(super) enum Observation {
     Served,
     Failed(Failure, Circumstances),

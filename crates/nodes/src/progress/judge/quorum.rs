@@ -27,7 +27,7 @@ impl Voters {
         }
         let world = driver.world();
         let Quorum { isr, size: needed } = driver.quorum().unwrap_or_default();
-        let is_whole = driver.claims.stress().case().is_none();
+        let is_whole = driver.claims.stress().plan().is_none();
         if !isr.is_empty() && (is_whole || !driver.claims.checks(Part::CatchUp)) {
             return Self { sets: vec![isr], needed };
         }

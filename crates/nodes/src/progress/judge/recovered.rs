@@ -13,7 +13,7 @@ pub(crate) struct Recovered {
     pub stress: Stress,
     /// The longest timeout that a load has met.
     pub timeout: Option<Timeout>,
-    /// The faults under which a case was judged.
+    /// The faults under which a liveness test was judged.
     pub outage: Outage,
     /// On the claims beyond the usual recovery; `None` without clients.
     pub verdict: Option<Verdict>,

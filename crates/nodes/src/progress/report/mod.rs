@@ -11,8 +11,8 @@ mod summary;
 mod suspects;
 mod timeline;
 
-use super::case::tick_at_which_wait_ends;
 use super::driver::Driver;
+use super::liveness::tick_at_which_wait_ends;
 use crate::Step;
 use crate::claims::Spec;
 use crate::interface::call::Call;

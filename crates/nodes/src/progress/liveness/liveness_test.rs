@@ -240,7 +240,8 @@ impl<'t, 'r> LivenessTest<'t, 'r> {
         Ok(())
     }
 
-    /// The ticks until the repair of some log advances, without clients. `None` if the replicas only repeat their messages.
+    /// The ticks until the repair of some log advances, without clients. `None` if the replicas only repeat their
+    /// messages.
     fn ticks_until_repair_shows(&self) -> Option<u64> {
         let began = self.healthy.now;
         let forecast = self.fork().play(|copy| {

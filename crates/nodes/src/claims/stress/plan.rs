@@ -1,6 +1,6 @@
-//! A case of progress: the last faults and other events, and the clients after them.
+//! The plan of a liveness test: the last faults and other events, and the clients after them.
 //!
-//! Events name nodes by their roles, so a case still fits its run when shrinking removes steps or nodes.
+//! Events name nodes by their roles, so a plan still fits its run when shrinking removes steps or nodes.
 
 use super::{Latency, Link, NodeFault, Target};
 use highwater_base::text::expected;
@@ -9,7 +9,7 @@ use std::fmt;
 const EVENTS_MAX: usize = 8;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) struct Case {
+pub(crate) struct TestPlan {
     events: [Option<Event>; EVENTS_MAX],
     pub workload: Workload,
 }
@@ -20,7 +20,7 @@ pub(crate) enum Event {
     Heal,
     /// The usual recovery.
     Recover,
-    /// Anywhere in a case, it lets faults leave too few replicas.
+    /// Anywhere in a plan, it lets faults leave too few replicas.
     BelowMinimum,
     /// One request at the leader.
     Write,
@@ -171,7 +171,7 @@ impl Event {
     }
 }
 
-impl Case {
+impl TestPlan {
     pub(crate) fn new(events: impl IntoIterator<Item = Event>, workload: Workload) -> Self {
         let mut events = events.into_iter();
         Self { events: std::array::from_fn(|_| events.next()), workload }
@@ -219,7 +219,7 @@ impl Case {
         self.workload as u64 + self.events().map(Event::complexity).sum::<u64>()
     }
 
-    /// The cases with one event less, a milder one, or simpler clients.
+    /// The plans with one event less, a milder one, or simpler clients.
     pub(crate) fn simpler(self) -> Vec<Self> {
         let mut all = vec![Self::new([], self.workload)];
         for (index, event) in self.events().enumerate() {
@@ -236,7 +236,7 @@ impl Case {
     }
 }
 
-impl fmt::Display for Case {
+impl fmt::Display for TestPlan {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         for event in self.events() {
             match event {

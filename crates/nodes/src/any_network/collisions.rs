@@ -1,4 +1,5 @@
-//! *Twins* are states of a node, or messages, with one hash and different `Debug` texts. Every merge is tested for them.
+//! A *collision* is a state of a node, or a message, with a known hash and another `Debug` text. Every merge is tested
+//! for one.
 
 use super::ids::{Interned, NodeStateId};
 use crate::MessageName;
@@ -16,7 +17,7 @@ use std::hash::{BuildHasher, Hasher};
 /// A field with so many values outside the hash counts as endless.
 const VALUES_MAX: usize = 64;
 
-/// The most twins that wait for their audit.
+/// The most collisions that wait for their audit.
 const WAITING_MAX: usize = 1 << 16;
 
 /// What tells states of a node apart.
@@ -30,7 +31,7 @@ pub(super) enum Identity {
     EachText,
 }
 
-/// A value in which a twin differs from its state.
+/// A value in which a collision differs from its state.
 #[derive(Hash)]
 struct Difference {
     /// The path up to its first index.
@@ -40,16 +41,16 @@ struct Difference {
 }
 
 #[derive(Default)]
-pub(super) struct Twins {
+pub(super) struct Collisions {
     pub identity: Identity,
-    /// The twins without an audit, each after the state that stands for it.
+    /// The collisions without an audit, each after the state that stands for it.
     pub waiting: VecDeque<(NodeStateId, Stamped<Host>)>,
     /// Whether others escape that audit: they are messages, or too many.
     pub has_others: bool,
     met: HashSet<(NodeStateId, u64)>,
     /// For the hash of each message, the digest of its first text.
     messages: HashMap<u128, u128>,
-    /// The first values of each field or kind of messages in which twins differ.
+    /// The first values of each field or kind of messages in which collisions differ.
     values: BTreeMap<String, Interned<String>>,
 }
 
@@ -73,27 +74,29 @@ fn text(host: &Host) -> String {
     format!("{:?}", host.process)
 }
 
-impl Twins {
-    /// Judges a twin of a state, with the digest of its text. Returns its own identity, unless it is merged.
+impl Collisions {
+    /// Judges a collision of a state, with the digest of its text. Returns its own identity, unless it is merged.
     pub(super) fn split(
         &mut self,
         (state, known): (NodeStateId, &Host),
-        (twin, text_digest): (&Stamped<Host>, u64),
+        (collision, text_digest): (&Stamped<Host>, u64),
     ) -> Option<u128> {
         match &self.identity {
             Identity::Hash if self.waiting.len() >= WAITING_MAX => self.has_others = true,
             Identity::Hash => {
                 if self.met.insert((state, text_digest)) {
-                    self.waiting.push_back((state, twin.clone()));
-                    for Difference { field, value, .. } in differences(&text(known), &text(twin)) {
+                    self.waiting.push_back((state, collision.clone()));
+                    for Difference { field, value, .. } in
+                        differences(&text(known), &text(collision))
+                    {
                         self.note(field, value);
                     }
                 }
             }
             Identity::TextWithout(fields) if !fields.is_empty() => {
-                return identity_without(fields, &text(known), &text(twin));
+                return identity_without(fields, &text(known), &text(collision));
             }
-            Identity::TextWithout(_) | Identity::EachText => return Some(digest(&text(twin))),
+            Identity::TextWithout(_) | Identity::EachText => return Some(digest(&text(collision))),
         }
         None
     }
@@ -125,7 +128,7 @@ impl Twins {
         }
     }
 
-    /// The fields in which twins differ.
+    /// The fields in which collisions differ.
     pub(super) fn fields(&self) -> Vec<String> {
         self.values.keys().cloned().collect()
     }
@@ -135,9 +138,9 @@ impl Twins {
     }
 }
 
-/// The values in which the text of a twin differs from the known one.
-fn differences(known: &str, twin: &str) -> Vec<Difference> {
-    let all = exact_differences(known, twin).into_iter();
+/// The values in which the text of a collision differs from the known one.
+fn differences(known: &str, collision: &str) -> Vec<Difference> {
+    let all = exact_differences(known, collision).into_iter();
     all.map(|(path, [_, value])| Difference {
         field: field_of(&path).into(),
         path,
@@ -147,8 +150,8 @@ fn differences(known: &str, twin: &str) -> Vec<Difference> {
 }
 
 /// The digest of the differences outside these fields, if there are any.
-fn identity_without(fields: &[String], known: &str, twin: &str) -> Option<u128> {
-    let mut rest = differences(known, twin);
+fn identity_without(fields: &[String], known: &str, collision: &str) -> Option<u128> {
+    let mut rest = differences(known, collision);
     rest.retain(|it| !fields.contains(&it.field));
     (!rest.is_empty()).then(|| digest(&rest))
 }
@@ -190,8 +193,8 @@ mod tests {
         let cluster = Nodes::<Peer>::new(1, Peer { role: 0 }).start(0).unwrap();
         let known = text(&cluster.world.hosts[0]);
         let identity_with = |role: &str| {
-            let twin = known.replace("role: 0", &format!("role: {role}"));
-            identity_without(&["turns".into()], &known, &twin).unwrap()
+            let collision = known.replace("role: 0", &format!("role: {role}"));
+            identity_without(&["turns".into()], &known, &collision).unwrap()
         };
         for roles in [["Leader { term: 1 }", "Voter { term: 1 }"], ["[1, 2, 3, 4]", "[1, 3, 2, 4]"]]
         {

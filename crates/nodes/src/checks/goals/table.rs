@@ -9,23 +9,24 @@ use highwater_base::text::lasting;
 use highwater_engine::test_scope::{
     COMMANDS_GIVEN, COMMANDS_WITH_EFFECT, FAULTS_HAPPENED, KindOfTests,
 };
-use highwater_engine::vocabulary::Claim;
+use highwater_engine::vocabulary::{Claim, counters};
 use highwater_invariants::PropertyId;
 use std::collections::BTreeMap;
 use std::sync::{Mutex, PoisonError};
 
-/// A row has a situation, the JSON path of its counter, and whether it applies to a model. Reports keep their order.
-macro_rules! situations {
-    ($($situation:ident: $counter:expr, $applies:expr;)*) => {
+/// A row has a coverage goal, the JSON path of its counter, and whether it applies to a model. Reports keep their
+/// order.
+macro_rules! goals {
+    ($($goal:ident: $counter:expr, $applies:expr;)*) => {
         #[derive(Clone, Copy)]
-        pub(crate) enum Situation {
-            $($situation),*
+        pub(crate) enum Goal {
+            $($goal),*
         }
 
-        const COUNT: usize = [$(Situation::$situation),*].len();
+        const COUNT: usize = [$(Goal::$goal),*].len();
 
-        /// The counter of each [`Situation`].
-        pub(crate) const SITUATIONS: [&str; COUNT] = [$($counter),*];
+        /// The counter of each [`Goal`].
+        pub(crate) const GOALS: [&str; COUNT] = [$($counter),*];
 
         const APPLIES: [fn(Spec<'_>) -> bool; COUNT] = [$($applies),*];
     };
@@ -34,7 +35,7 @@ macro_rules! situations {
 /// The counter of the runs that end in the middle of a change of the voters.
 pub(crate) const OPEN_CHANGE: &str = "not_judged.a change of voters that had not ended";
 
-situations! {
+goals! {
     // These come first, because a check is untested without them, and a report names only the first few.
     StaleControllerEpoch: "situations.a message with a stale controller epoch arrives",
         |spec| spec.claims.fencing.is_some() && spec.claims.checks(Part::ControllerEpoch);
@@ -114,7 +115,7 @@ situations! {
         |spec| spec.claims.survives_one_way_faults;
     TooFewHealthy: "not_judged.the success of requests, because the healthy nodes were too few or not electable",
         |spec| spec.claims.is_responsive;
-    LongWindow: "not_judged.steady clients that outlast the longest timer",
+    LongWindow: counters::LONG_WINDOW.path,
         |spec| spec.claims.is_responsive;
     Backlog: "not_judged.service while a node is paused, because too many messages waited for it",
         |spec| spec.claims.is_responsive;
@@ -126,9 +127,9 @@ situations! {
         |spec| spec.claims.survives_one_way_faults || !spec.claims.checks(Part::DeafLeaders);
     Damaged: "not_judged.a damaged node, because some node was absent",
         |spec| spec.claims.is_responsive;
-    NotRecovered: "not_judged.a case, because the recovery among its events did not end",
+    NotRecovered: counters::NOT_RECOVERED.path,
         |spec| spec.claims.is_responsive;
-    Saturated: "not_judged.steady clients, because they kept pausing for a trailing replica",
+    Saturated: counters::SATURATED.path,
         |spec| spec.claims.is_responsive;
     ServedWithLatency: "situations.clients are served while messages take several ticks",
         |spec| spec.claims.latency > Some(1);
@@ -136,7 +137,7 @@ situations! {
         |spec| spec.claims.survives_slow_followers;
     SlowLeader: "not_judged.the success of requests, because a slow node may lead",
         |spec| spec.claims.survives_slow_followers;
-    NotCompared: "not_judged.waits beside a slow follower, because the runs were too long or the twin did not serve",
+    NotCompared: counters::NOT_COMPARED.path,
         |spec| spec.claims.survives_slow_followers;
     SuspectedStall: "not_judged.a likely stall under load; to see it, shorten the timers or state a shorter longest timeout",
         |spec| spec.claims.is_responsive || spec.claims.serves_under_load;
@@ -157,16 +158,16 @@ situations! {
 }
 
 /// Tests of a claim that no others can stand in for: a name, the counter of those that were judged, and their limits.
-const KINDS_OF_TESTS: [(&str, Situation, &[Reason]); 4] = [
+const KINDS_OF_TESTS: [(&str, Goal, &[Reason]); 4] = [
     // A load of reads alone may never set the timer that is too long.
     (
         "load with writes",
-        Situation::JudgedLoad,
+        Goal::JudgedLoad,
         &[Reason::LongWindow, Reason::Saturated, Reason::SuspectedStall],
     ),
-    ("load of a whole cluster", Situation::Load, &[Reason::LongLoad, Reason::IdleTimer]),
-    ("load beside a slow follower", Situation::NotDelayed, &[Reason::NotCompared]),
-    ("liveness test", Situation::Responsive, &[Reason::NotRecovered, Reason::Backlog]),
+    ("load of a whole cluster", Goal::Load, &[Reason::LongLoad, Reason::IdleTimer]),
+    ("load beside a slow follower", Goal::NotDelayed, &[Reason::NotCompared]),
+    ("liveness test", Goal::Responsive, &[Reason::NotRecovered, Reason::Backlog]),
 ];
 
 /// Whether a limit of a test is the reason, and not a fault that the model does not claim to survive.
@@ -179,7 +180,7 @@ pub(crate) fn kinds_of_tests(spec: Spec<'_>) -> Vec<KindOfTests> {
     let kinds = KINDS_OF_TESTS.iter().filter(|(_, judged, _)| APPLIES[*judged as usize](spec));
     let kinds = kinds.map(|&(name, judged, limits)| KindOfTests {
         name: name.into(),
-        judged: SITUATIONS[judged as usize].into(),
+        judged: GOALS[judged as usize].into(),
         limits: limits.iter().map(|&it| name_of(counter_of(it)).into()).collect(),
     });
     kinds.collect()
@@ -194,35 +195,34 @@ pub(crate) fn name_of(counter: &'static str) -> &'static str {
 /// the claim that the other runs test.
 pub(crate) fn routinely_skipped() -> BTreeMap<String, String> {
     let all = [
-        (Situation::WithoutRecovery, PropertyId::Recovery.name()),
-        (Situation::TooFewLeft, Claim::Failover.name()),
-        (Situation::TooFewHealthy, Claim::Responsive.name()),
-        (Situation::OneWayLeader, Claim::Responsive.name()),
-        (Situation::SlowLeader, Claim::Responsive.name()),
-        (Situation::Damaged, Claim::Responsive.name()),
-        (Situation::NoVictim, Claim::Responsive.name()),
+        (Goal::WithoutRecovery, PropertyId::Recovery.name()),
+        (Goal::TooFewLeft, Claim::Failover.name()),
+        (Goal::TooFewHealthy, Claim::Responsive.name()),
+        (Goal::OneWayLeader, Claim::Responsive.name()),
+        (Goal::SlowLeader, Claim::Responsive.name()),
+        (Goal::Damaged, Claim::Responsive.name()),
+        (Goal::NoVictim, Claim::Responsive.name()),
     ];
-    let named = |(skipped, tested): (Situation, &str)| {
-        (name_of(SITUATIONS[skipped as usize]).into(), tested.into())
-    };
+    let named =
+        |(skipped, tested): (Goal, &str)| (name_of(GOALS[skipped as usize]).into(), tested.into());
     all.into_iter().map(named).collect()
 }
 
-/// The bit of a situation that shows how far a proof reaches. Searches do not count it.
+/// The bit of a coverage goal that shows how far a proof reaches. Searches do not count it.
 pub(super) const LATE_TRUNCATION: usize = 63;
 
 const _: () = assert!(COUNT <= LATE_TRUNCATION, "each situation needs a bit");
 
-/// The situation that counts each [reported](Attribute::Reported) fault.
-pub(super) const REPORTED_FAULTS: [(Fault, Situation); Fault::count(Attribute::Reported)] = [
-    (Fault::LoseDisk, Situation::LostDisk),
-    (Fault::Controller, Situation::ControllerFault),
-    (Fault::TornWrite, Situation::TornWrite),
-    (Fault::Corruption, Situation::Corruption),
-    (Fault::IoError, Situation::IoError),
+/// The coverage goal that counts each [reported](Attribute::Reported) fault.
+pub(super) const REPORTED_FAULTS: [(Fault, Goal); Fault::count(Attribute::Reported)] = [
+    (Fault::LoseDisk, Goal::LostDisk),
+    (Fault::Controller, Goal::ControllerFault),
+    (Fault::TornWrite, Goal::TornWrite),
+    (Fault::Corruption, Goal::Corruption),
+    (Fault::IoError, Goal::IoError),
 ];
 
-impl From<Reason> for Situation {
+impl From<Reason> for Goal {
     fn from(reason: Reason) -> Self {
         match reason {
             Reason::TooFewHealthy => Self::TooFewHealthy,
@@ -247,40 +247,40 @@ impl From<Reason> for Situation {
 
 /// The JSON path of the number of runs that were not judged for this reason.
 pub(crate) fn counter_of(reason: Reason) -> &'static str {
-    SITUATIONS[Situation::from(reason) as usize]
+    GOALS[Goal::from(reason) as usize]
 }
 
-/// The situations that need neither clocks nor recovery.
-const OF_PROOFS: u64 = ((1 << Situation::BeyondLimits as u32) - 1)
-    | 1 << Situation::LossAfterRepair as u32
-    | 1 << Situation::RestartedLeads as u32
-    | 1 << Situation::RestartedJoins as u32;
+/// The coverage goals that need neither clocks nor recovery.
+const OF_PROOFS: u64 = ((1 << Goal::BeyondLimits as u32) - 1)
+    | 1 << Goal::LossAfterRepair as u32
+    | 1 << Goal::RestartedLeads as u32
+    | 1 << Goal::RestartedJoins as u32;
 
-/// The indices into [`SITUATIONS`] that apply to a model.
+/// The indices into [`GOALS`] that apply to a model.
 fn numbers(spec: Spec<'_>) -> impl Iterator<Item = usize> {
     (0..COUNT).filter(move |&number| APPLIES[number](spec))
 }
 
 /// A bit for each of [`numbers`].
-pub(crate) fn situation_bits(spec: Spec<'_>) -> u64 {
+pub(crate) fn goal_bits(spec: Spec<'_>) -> u64 {
     numbers(spec).map(|number| 1 << number).sum()
 }
 
-/// The situations that a proof can reach, each after its bit in [`super::Situations::take`].
-pub(crate) fn situations_of_proofs(spec: Spec<'_>) -> Vec<(usize, &'static str)> {
+/// The coverage goals that a proof can reach, each after its bit in [`super::Goals::take`].
+pub(crate) fn goals_of_proofs(spec: Spec<'_>) -> Vec<(usize, &'static str)> {
     let built_in = numbers(spec).filter(|bit| OF_PROOFS >> bit & 1 == 1);
-    let built_in = built_in.filter_map(|bit| Some((bit, SITUATIONS[bit].split_once('.')?.1)));
+    let built_in = built_in.filter_map(|bit| Some((bit, GOALS[bit].split_once('.')?.1)));
     let late = spec.log.map(|_| (LATE_TRUNCATION, "a node truncates its log after two elections"));
     built_in.chain(late).chain((64..).zip(spec.declared.situations.iter().map(|it| it.1))).collect()
 }
 
 /// The counters of a model.
-pub(crate) fn situations(spec: Spec<'_>) -> &'static [&'static str] {
+pub(crate) fn goals(spec: Spec<'_>) -> &'static [&'static str] {
     // The engines need static lists. A process has only a few different ones.
     type Key = (u64, usize, Vec<&'static str>);
     static LISTS: Mutex<BTreeMap<Key, &[&str]>> = Mutex::new(BTreeMap::new());
     let own = spec.declared.situations.iter();
-    let key = (situation_bits(spec), own.len(), commands::counted(&spec).collect());
+    let key = (goal_bits(spec), own.len(), commands::counted(&spec).collect());
     let list = || {
         let own = own.map(|(_, name)| format!("situations.{name}"));
         let faults = Fault::all().map(|it| format!("{FAULTS_HAPPENED}.{}", it.in_words()));
@@ -289,7 +289,7 @@ pub(crate) fn situations(spec: Spec<'_>) -> &'static [&'static str] {
             commands::counted(&spec).map(move |it| format!("{group}.{}", it.replace('.', "_")))
         });
         let further = own.chain(faults).chain(commands).map(lasting);
-        &*numbers(spec).map(|number| SITUATIONS[number]).chain(further).collect::<Vec<_>>().leak()
+        &*numbers(spec).map(|number| GOALS[number]).chain(further).collect::<Vec<_>>().leak()
     };
     LISTS.lock().unwrap_or_else(PoisonError::into_inner).entry(key).or_insert_with(list)
 }

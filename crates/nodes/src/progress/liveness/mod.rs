@@ -1,4 +1,4 @@
-//! Plays a case of `responsive`: its last events, and then a [liveness test](liveness_test) with its clients.
+//! Plays the plan of a liveness test: its last events, and then the [test](liveness_test) itself, with its clients.
 
 mod baseline;
 mod changes;
@@ -19,28 +19,28 @@ use super::judge::Wait;
 use super::scripts::Recovery;
 use super::{Halt, Stall, Verdict};
 use crate::claims::Reason;
-use crate::claims::stress::{Case, Event, Workload};
+use crate::claims::stress::{Event, TestPlan, Workload};
 use events::Prelude;
 use liveness_test::LivenessTest;
 
-/// Plays a case from the end of the run on. The usual recovery follows, with its checks of safety. Returns the verdict,
-/// and the faults under which the clients began.
+/// Plays a liveness test from the end of the run on. The usual recovery follows, with its checks of safety. Returns the
+/// verdict, and the faults under which the clients began.
 pub(super) fn play(
     driver: &mut Driver<'_>,
     recovery: &mut Recovery,
-    case: Case,
+    plan: TestPlan,
 ) -> Result<(Verdict, Outage), Halt> {
-    driver.require_short_timeout(case.latency())?;
-    let (whole, lacks_victim) = match events::play(driver, recovery, case)? {
+    driver.require_short_timeout(plan.latency())?;
+    let (whole, lacks_victim) = match events::play(driver, recovery, plan)? {
         Prelude::Ready { whole, lacks_victim } => (whole, lacks_victim),
         Prelude::Ended(verdict) => return Ok((verdict, Outage::default())),
     };
     let held = if lacks_victim { Verdict::NotJudged(Reason::NoVictim) } else { Verdict::Held };
     let outage = driver.outage();
-    let workload = case.workload;
+    let workload = plan.workload;
     let has_requests =
         workload != Workload::NoClients || driver.world().shared.clients.taken().next().is_some();
-    if case.events().last() == Some(Event::Recover) && !has_requests {
+    if plan.events().last() == Some(Event::Recover) && !has_requests {
         return Ok((held, outage));
     }
     driver.end_drift()?;
@@ -61,7 +61,7 @@ pub(super) fn play(
             let bounds = test.healthy.bounds;
             let outage = driver.outage();
             let wait = Wait::in_outage(driver.simulator, driver.world(), outage);
-            let latency = case.latency();
+            let latency = plan.latency();
             let stall = Stall::Unresponsive { failure, outage, latency, workload, bounds, wait };
             recovery.ticks = driver.now();
             return Ok((Verdict::Violated(stall), outage));

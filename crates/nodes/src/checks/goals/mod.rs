@@ -1,11 +1,11 @@
-//! Coverage of a run: its abstract states, and the situations in which replicated logs usually fail.
+//! Coverage of a run: its abstract states, and its goals: the situations in which replicated logs usually fail.
 
 mod commands;
 mod table;
 
 pub(crate) use table::{
-    OPEN_CHANGE, SITUATIONS, Situation, counter_of, is_limit, kinds_of_tests, name_of,
-    routinely_skipped, situation_bits, situations, situations_of_proofs,
+    GOALS, Goal, OPEN_CHANGE, counter_of, goal_bits, goals, goals_of_proofs, is_limit,
+    kinds_of_tests, name_of, routinely_skipped,
 };
 
 use crate::checks::RecoveryEnd;
@@ -25,12 +25,12 @@ use highwater_ticks::kernel::MessageId;
 use std::mem::take;
 use table::{LATE_TRUNCATION, REPORTED_FAULTS};
 
-/// The situations that a run has reached. They are not part of a state's fingerprint.
+/// The coverage goals that a run has reached. They are not part of a state's fingerprint.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Situations {
-    /// A bit for each built-in situation.
+pub(crate) struct Goals {
+    /// A bit for each built-in coverage goal.
     reached: u64,
-    /// A bit for each situation that a program has declared.
+    /// A bit for each coverage goal that a program has declared.
     own: u64,
     /// A bit for each fault that has happened.
     faults: u32,
@@ -56,7 +56,7 @@ pub(crate) struct Situations {
     elections: (Option<LeaderEpoch>, u8),
 }
 
-impl Situations {
+impl Goals {
     pub(super) fn new(logs: Option<&Logs>) -> Self {
         Self { elections: (logs.and_then(|it| it.epoch), 0), ..Self::default() }
     }
@@ -65,15 +65,15 @@ impl Situations {
         let own = (0..simulator.declared.situations.len()).map(|bit| self.own >> bit);
         let mut reached = self.reached;
         if !self.is_over {
-            reached |= 1 << Situation::WithoutRecovery as u32;
+            reached |= 1 << Goal::WithoutRecovery as u32;
         }
-        for (fault, situation) in REPORTED_FAULTS {
+        for (fault, goal) in REPORTED_FAULTS {
             let has_happened = self.faults >> fault as u32 & 1 == 1;
             if has_happened && !simulator.declared.untested_faults.contains(&fault.name()) {
-                reached |= 1 << situation as u32;
+                reached |= 1 << goal as u32;
             }
         }
-        let counted = (0..SITUATIONS.len()).filter(|bit| claims.counted_situations >> bit & 1 == 1);
+        let counted = (0..GOALS.len()).filter(|bit| claims.counted_goals >> bit & 1 == 1);
         let faults = Fault::all().map(|it| u64::from(self.faults) >> it as u32);
         let all = counted.map(|bit| reached >> bit).chain(own).chain(faults);
         for (bits, count) in all.chain(self.commands.bits(&simulator)).zip(counts) {
@@ -81,30 +81,30 @@ impl Situations {
         }
     }
 
-    /// A bit for each situation since the last call.
+    /// A bit for each coverage goal since the last call.
     pub(crate) fn take(&mut self) -> u128 {
         u128::from(take(&mut self.own)) << 64 | u128::from(take(&mut self.reached))
     }
 
     #[inline]
-    pub(crate) fn reach(&mut self, situation: Situation, is_reached: bool) {
-        self.reached |= u64::from(is_reached) << situation as u32;
+    pub(crate) fn reach(&mut self, goal: Goal, is_reached: bool) {
+        self.reached |= u64::from(is_reached) << goal as u32;
     }
 
     /// Notes what recovery has not judged.
     pub(crate) fn end(&mut self, end: &RecoveryEnd, is_exempt: bool) {
-        self.reach(Situation::BeyondLimits, is_exempt);
-        self.reach(Situation::UnjudgedService, is_exempt);
-        self.reach(Situation::UnjudgedCatchUp, !end.given_up.is_empty());
-        self.reach(Situation::UnjudgedWhileDown, end.had_too_few_fit);
-        self.reach(Situation::OpenChange, end.has_open_change);
+        self.reach(Goal::BeyondLimits, is_exempt);
+        self.reach(Goal::UnjudgedService, is_exempt);
+        self.reach(Goal::UnjudgedCatchUp, !end.given_up.is_empty());
+        self.reach(Goal::UnjudgedWhileDown, end.had_too_few_fit);
+        self.reach(Goal::OpenChange, end.has_open_change);
     }
 
     /// Notes the stale further epochs of a step's message.
     pub(super) fn note_epochs(&mut self, sighting: &Sighting) {
         if !self.is_over {
-            self.reach(Situation::StaleControllerEpoch, sighting.of_controller.is_some());
-            self.reach(Situation::StaleBrokerEpoch, sighting.of_broker.is_some());
+            self.reach(Goal::StaleControllerEpoch, sighting.of_controller.is_some());
+            self.reach(Goal::StaleBrokerEpoch, sighting.of_broker.is_some());
         }
     }
 
@@ -127,12 +127,12 @@ impl Situations {
         let lossy =
             (world.shared.without_power | world.shared.without_disk) - [Id::CONTROLLER].into();
         let is_in_turn = !lossy.is_subset(&self.lossy) && !self.lossy.is_subset(&lossy);
-        self.reach(Situation::LossAfterRepair, is_in_turn);
+        self.reach(Goal::LossAfterRepair, is_in_turn);
         self.happen(Fault::LossesInTurn, is_in_turn);
         self.lossy.extend(lossy);
     }
 
-    /// Records the situations of a step that has been applied.
+    /// Records the coverage goals of a step that has been applied.
     pub(super) fn note(
         &mut self,
         setup: &Setup,
@@ -150,7 +150,7 @@ impl Situations {
             self.own |= u64::from(step.node().is_some_and(has)) << bit;
         }
         self.reach(
-            Situation::MinutePasses,
+            Goal::MinutePasses,
             world.shared.clocks.as_ref().is_some_and(|it| it.elapsed_ticks() >= 60_000),
         );
         let before = step.node().map_or_default(|node| self.summaries.of(node));
@@ -164,14 +164,14 @@ impl Situations {
                 let from = setup.host_index(from);
                 let to = setup.host_index(to);
                 self.reach(
-                    Situation::MessageBeforeRestart,
+                    Goal::MessageBeforeRestart,
                     number < self.restarted[from].max(self.restarted[to]),
                 );
-                self.reach(Situation::MessageOfEarlierEpoch, number < self.advanced[from]);
+                self.reach(Goal::MessageOfEarlierEpoch, number < self.advanced[from]);
             }
             Step::Write { .. } | Step::Read { .. } => {
                 self.reach(
-                    Situation::RequestAtDeposedLeader,
+                    Goal::RequestAtDeposedLeader,
                     before.leads && before.epoch < self.commit.1,
                 );
             }
@@ -179,26 +179,23 @@ impl Situations {
                 self.note_loss(world);
                 let latest =
                     self.summaries.all().iter().map(|it| it.epoch).max().filter(|it| it.0 > 0);
+                self.reach(Goal::CrashInElection, logs.is_some_and(|logs| latest > logs.epoch));
                 self.reach(
-                    Situation::CrashInElection,
-                    logs.is_some_and(|logs| latest > logs.epoch),
-                );
-                self.reach(
-                    Situation::CrashOfLeaderWithUncommitted,
+                    Goal::CrashOfLeaderWithUncommitted,
                     before.leads && before.entries > before.committed,
                 );
-                self.reach(Situation::CrashWithRequest, world.shared.clients.has_open());
+                self.reach(Goal::CrashWithRequest, world.shared.clients.has_open());
                 self.reach(
-                    Situation::AllDown,
+                    Goal::AllDown,
                     Id::all(setup.nodes).all(|it| world.shared.down.contains(&it)),
                 );
             }
             Step::Restart { node, .. } => {
-                self.reach(Situation::ClockReset, world.shared.clocks.is_some());
+                self.reach(Goal::ClockReset, world.shared.clocks.is_some());
                 self.happen(Fault::ClockReset, setup.faults.has(Fault::ClockReset));
                 self.restarted[setup.host_index(node)] = self.sent;
                 self.has_restarted.insert(node);
-                self.reach(Situation::RestartFromSnapshot, before.compacted > 0);
+                self.reach(Goal::RestartFromSnapshot, before.compacted > 0);
             }
             _ => {}
         }
@@ -213,7 +210,7 @@ impl Situations {
         self.sent = world.shared.wire.next_id().0;
     }
 
-    /// Records the situations that a change of the logs shows.
+    /// Records the coverage goals that a change of the logs shows.
     fn compare(&mut self, setup: &Setup, logs: &Logs) {
         self.revision = logs.revision();
         if logs.epoch != self.elections.0 {
@@ -232,30 +229,24 @@ impl Situations {
                 let restarted = self.has_restarted;
                 let joiners = now.isr.without(before.isr);
                 let joins = |it: Id| joiners.and(logs.alive).contains(it.into());
-                self.reach(Situation::RestartedLeads, restarted.contains(&node));
-                self.reach(Situation::RestartedJoins, before.leads && restarted.iter().any(joins));
+                self.reach(Goal::RestartedLeads, restarted.contains(&node));
+                self.reach(Goal::RestartedJoins, before.leads && restarted.iter().any(joins));
             }
             if now.entries < before.entries && self.elections.1 >= 2 {
                 self.reached |= u64::from(!now.is_down && !before.is_down) << LATE_TRUNCATION;
             }
-            self.reach(Situation::CatchUpBySnapshot, now.compacted > before.entries);
+            self.reach(Goal::CatchUpBySnapshot, now.compacted > before.entries);
             if now.committed > self.commit.0 {
                 let differs = |it: &NodeSummary| !it.voters.is_empty() && it.voters != now.voters;
+                self.reach(Goal::CommitWhileVotersDiffer, self.summaries.all().iter().any(differs));
                 self.reach(
-                    Situation::CommitWhileVotersDiffer,
-                    self.summaries.all().iter().any(differs),
-                );
-                self.reach(
-                    Situation::CommitInLaterEpoch,
+                    Goal::CommitInLaterEpoch,
                     self.commit.0 > 0 && now.epoch > self.commit.1,
                 );
                 self.commit = (now.committed, now.epoch);
             }
         }
-        self.reach(Situation::Truncation, logs.has_truncated);
-        self.reach(
-            Situation::TwoLeaders,
-            self.summaries.all().iter().filter(|it| it.leads).count() > 1,
-        );
+        self.reach(Goal::Truncation, logs.has_truncated);
+        self.reach(Goal::TwoLeaders, self.summaries.all().iter().filter(|it| it.leads).count() > 1);
     }
 }

@@ -1,9 +1,9 @@
-//! The events of a case, before its clients come.
+//! The events of a liveness test, before its clients come.
 
 use super::changes::await_change;
 use crate::Id;
 use crate::claims::Reason;
-use crate::claims::stress::{Case, Event, NodeFault};
+use crate::claims::stress::{Event, NodeFault, TestPlan};
 use crate::progress::driver::{Driver, RequestKind, Snapshot, impaired};
 use crate::progress::judge::{Replicas, roles};
 use crate::progress::scripts::Recovery;
@@ -25,7 +25,7 @@ pub(super) enum Prelude {
 pub(super) fn play(
     driver: &mut Driver<'_>,
     recovery: &mut Recovery,
-    case: Case,
+    plan: TestPlan,
 ) -> Result<Prelude, Halt> {
     if driver.claims.stress().keeps_faults() {
         recovery.begin(driver);
@@ -33,7 +33,7 @@ pub(super) fn play(
     }
     let mut whole = None;
     let mut lacks_victim = false;
-    for event in case.events() {
+    for event in plan.events() {
         match event {
             Event::BelowMinimum => {}
             Event::Latency(latency) => driver.set_latency(latency),
