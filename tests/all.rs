@@ -1,14 +1,19 @@
 //! The tests that `cargo test --release --workspace` adds to those of `main.rs`. See `README.md`.
 
-mod black_box;
-mod commands;
-mod engines;
-mod kafka;
 mod manual;
-mod pictures;
-mod programs;
-mod protocols;
-mod risk;
-mod same_verdict;
+mod tools;
+
+mod checker {
+    mod commands;
+    mod engines;
+    mod pictures;
+    pub(crate) mod programs;
+    mod same_verdict;
+}
+
+mod models {
+    mod kafka;
+    mod protocols;
+}
 
 use highwater_tests as support;

@@ -5,49 +5,48 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::{Path, PathBuf};
 
-/// Asserts that `root` declares each Rust file and folder beside it as a module, except for `others`.
-fn assert_declared(root: &Path, others: &[&str]) {
-    let modules = fs::read_to_string(root).unwrap();
-    for path in files(root.parent().unwrap()) {
-        let name = path.file_stem().unwrap().to_str().unwrap();
-        let is_rust = |file: &PathBuf| file.extension().is_some_and(|extension| extension == "rs");
-        let has_code =
-            if path.is_dir() { files(&path).iter().any(is_rust) } else { is_rust(&path) };
-        if path == root || !has_code || others.contains(&name) {
+fn read(path: impl AsRef<Path>) -> String {
+    fs::read_to_string(project(path)).unwrap()
+}
+
+fn stem(path: &Path) -> &str {
+    path.file_stem().unwrap().to_str().unwrap()
+}
+
+/// The Rust files at or below `path`.
+fn sources(path: &Path) -> Vec<PathBuf> {
+    if path.is_dir() {
+        return files(path).iter().flat_map(|it| sources(it)).collect();
+    }
+    let is_rust = path.extension().is_some_and(|extension| extension == "rs");
+    is_rust.then(|| path.to_owned()).into_iter().collect()
+}
+
+/// Asserts that `modules` declares each Rust file and folder in `folder`, except for `others`.
+fn assert_declared(folder: &Path, modules: &str, others: &[&str]) {
+    for path in files(folder) {
+        let name = stem(&path);
+        if sources(&path).is_empty() || name == "mod" || others.contains(&name) {
+            continue;
+        }
+        if modules.contains(&format!("mod {name} {{")) {
+            assert_declared(&path, modules, others);
             continue;
         }
         assert!(modules.contains(&format!("mod {name};")), "{} is not run", path.display());
-        if path.join("mod.rs").exists() {
-            assert_declared(&path.join("mod.rs"), &[]);
+        if path.is_dir() {
+            assert_declared(&path, &read(path.join("mod.rs")), &[]);
         }
     }
 }
 
 #[test]
 fn every_test_file_is_run() {
-    let tests = project("tests");
-    // The exceptions are programs of their own.
-    let mut others = vec![
-        "all",
-        "features",
-        "generated",
-        "interface",
-        "main",
-        "own_lab",
-        "own_models",
-        "quick",
-        "support",
-    ];
-    let [main, all] =
-        ["main.rs", "all.rs"].map(|file| fs::read_to_string(tests.join(file)).unwrap());
-    let programs = others.len();
-    for (root, other) in [("main.rs", &all), ("all.rs", &main)] {
-        others.truncate(programs);
-        others
-            .extend(other.lines().filter_map(|line| line.strip_prefix("mod ")?.strip_suffix(';')));
-        assert_declared(&tests.join(root), &others);
-    }
-    assert_declared(&tests.join("own_models/main.rs"), &["build", "program"]);
+    let programs = ["all", "generated", "interface", "main", "own_lab", "own_models"];
+    let others = [&programs[..], &["packages", "support"]].concat();
+    assert_declared(&project("tests"), &(read("tests/main.rs") + &read("tests/all.rs")), &others);
+    let own = project("tests/checker/own_models");
+    assert_declared(&own, &read(own.join("main.rs")), &["build", "main", "program"]);
 }
 
 /// The dependencies of each crate, without the common prefix.

@@ -5,10 +5,16 @@ mod architecture;
 mod five_invariants;
 mod five_invariants_distributed;
 mod isr;
-mod nodes;
 mod property_test;
-mod search;
 mod smoke;
-mod stored;
+
+mod checker {
+    mod nodes;
+    mod search;
+}
+
+mod compatibility {
+    mod stored;
+}
 
 use highwater_tests as support;

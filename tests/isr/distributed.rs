@@ -103,7 +103,7 @@ fn a_follower_that_dies_while_catching_up_blocks_no_write() {
 #[test]
 fn a_saved_run_keeps_its_checks_of_epochs() {
     let (folder, file) =
-        (Folder::new(), project("tests/stored/shrunk/ef290e4c/sync-decisions.json"));
+        (Folder::new(), project("tests/compatibility/stored/shrunk/ef290e4c/sync-decisions.json"));
     let mut json: serde_json::Value = std::fs::read_to_string(file).unwrap().parse().unwrap();
     let replay = |json: &serde_json::Value, code| {
         folder.write("run.json", json.to_string());
@@ -245,8 +245,10 @@ fn only_the_keys_of_an_earlier_release_select_its_revision() {
 
 #[test]
 fn a_saved_run_keeps_its_revision_of_the_protocol() {
-    let (folder, file) =
-        (Folder::new(), project("tests/stored/shrunk/ef8a4939/keep-busy-followers.json"));
+    let (folder, file) = (
+        Folder::new(),
+        project("tests/compatibility/stored/shrunk/ef8a4939/keep-busy-followers.json"),
+    );
     let mut json: serde_json::Value = std::fs::read_to_string(file).unwrap().parse().unwrap();
     json.as_object_mut().unwrap().remove("without").unwrap();
     let is_violated = |json: &serde_json::Value, options: &str| {

@@ -103,7 +103,7 @@ const COMMANDS: &[(Ends, &str)] = &[
         "highwater replay corpus/regressions/published-committed-prefix-agreement-isr-members-disagree.json --html page.html",
     ),
     (With(0), "highwater report corpus/regressions/*.json --out report"),
-    // It runs until Ctrl-C, so `tests/commands/ui.rs` and `tests/browser/ui.mjs` test it.
+    // It runs until Ctrl-C, so `tests/checker/commands/ui.rs` and `tests/checker/browser/ui.mjs` test it.
     (Elsewhere, "highwater ui corpus/regressions/kip-101-strong-isr.json"),
     (With(0), "highwater shrink long.json --out findings"),
     (
@@ -174,7 +174,7 @@ const HISTORIES: &[(Ends, &str)] = &[
 
 const SEVERAL_MACHINES: &[(Ends, &str)] = &[
     (With(0), r"printf '127.0.0.1:2101\n127.0.0.1:2102\n' > hosts"),
-    // These processes wait for each other, so `tests/engines/explore_distributed.rs` tests them.
+    // These processes wait for each other, so `tests/checker/engines/explore_distributed.rs` tests them.
     (Elsewhere, "highwater explore --model kip:320 --hosts hosts --process 0"),
     (Elsewhere, "highwater explore --model kip:320 --hosts hosts --process 1"),
     (Elsewhere, "for i in $(seq 0 9); do ssh root@node-$i systemctl start highwater@$i; done"),

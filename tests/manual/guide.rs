@@ -35,7 +35,7 @@ const COMMANDS: Commands = &[
     (With(0), "cargo run --release -- replay findings/*.json"),
     (With(1), "cargo run --release -- explore --without wait-for-backup"),
     (With(0), "cargo run --release -- ablate"),
-    // `tests/browser/ui.mjs` tests `ui`.
+    // `tests/checker/browser/ui.mjs` tests `ui`.
     (Elsewhere, "cargo run --release -- ui --without wait-for-backup"),
 ];
 

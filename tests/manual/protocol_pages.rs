@@ -27,7 +27,7 @@ const COMMANDS_OF_PROTOCOLS: &[(Ends, &str)] = &[
         With(1),
         "highwater explore --variant hardened --hw known-per-node --reads below-hw --operations write=2,controller_elect=2,read,lease_read,tick",
     ),
-    // `tests/engines/examples.rs` tests this command.
+    // `tests/checker/engines/examples.rs` tests this command.
     (
         Elsewhere,
         "cargo run --release --example viewstamped_replication -- replay examples/viewstamped_replication.json",

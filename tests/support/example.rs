@@ -5,7 +5,7 @@ use std::fs;
 use std::path::PathBuf;
 use std::sync::{LazyLock, Mutex};
 
-/// The program of an example, built from the current source: a link to the program of `tests/own_models`.
+/// The program of an example, built from the current source: a link to the program of `tests/checker/own_models`.
 pub fn program(name: &str) -> PathBuf {
     static LINKED: Mutex<Vec<PathBuf>> = Mutex::new(Vec::new());
     static PROGRAM: LazyLock<PathBuf> = LazyLock::new(|| built("user-program"));

@@ -3,7 +3,7 @@
 //!
 //! The specifications are `KafkaTruncateToHighWatermark`, `Kip101`, `Kip279`, `Kip320FirstTry` and `Kip320` in the
 //! public repository `hachikuji/kafka-specification`. They share states and steps, and differ in a few [`Rules`]. The
-//! number of states, the depth and the shortest counterexamples are the same as TLC's (`tests/kafka/kip.rs`).
+//! number of states, the depth and the shortest counterexamples are the same as TLC's (`tests/models/kafka/kip.rs`).
 //!
 //! Unlike `isr`, this model has atomic steps: no messages, no time, no waiting clients. The controller changes leader
 //! and ISR, and sends its decision to all replicas. A replica may receive decisions late, out of order, or never.

@@ -1,5 +1,5 @@
 //! Liveness properties of the published models: those of `LivenessSpec`, under its fairness. The published
-//! configurations check none of them. `tests/kafka/kraft_liveness.rs` compares the results with TLC's.
+//! configurations check none of them. `tests/models/kafka/kraft_liveness.rs` compares the results with TLC's.
 
 use crate::kraft::KraftModel;
 use crate::kraft::broker::{Known, Role, Status};

@@ -3,7 +3,7 @@
 //!
 //! Two published TLA+ models, `kraft:3.5` and `kraft:kip-966`, share states and steps (folder
 //! `kafka_data_replication/kraft` of the public repository `Vanlightly/kafka-tlaplus`). The number of states, the depth
-//! and the shortest counterexamples are the same as TLC's (`tests/kafka/kraft.rs`).
+//! and the shortest counterexamples are the same as TLC's (`tests/models/kafka/kraft.rs`).
 //!
 //! Some parts of Kafka are additions to the published models: observations of clients besides acknowledged values
 //! (`consumers.rs`, `producers.rs`), lagging followers (`lag.rs`), leaders that may lack records (`recovery.rs`), and
