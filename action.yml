@@ -40,7 +40,7 @@ runs:
         REF: ${{ github.action_ref }}
         REPOSITORY: ${{ github.action_repository }}
         CRATE: ${{ inputs.crate }}
-      run: bash "$GITHUB_ACTION_PATH/.ci/action-install"
+      run: bash "$GITHUB_ACTION_PATH/.ci/github/action-install"
 
     - name: Run highwater
       id: run
@@ -50,7 +50,7 @@ runs:
         CRATE: ${{ inputs.crate }}
         PROGRAM: ${{ inputs.program }}
         ACCEPT_UNDECIDED: ${{ inputs.accept-undecided }}
-      run: bash "$GITHUB_ACTION_PATH/.ci/action-run"
+      run: bash "$GITHUB_ACTION_PATH/.ci/github/action-run"
 
     - name: Keep what was found
       if: always() && steps.run.outputs.findings != ''

@@ -4,9 +4,9 @@ name: action
 on:
   push:
     branches: [main]
-    paths: [action.yml, ".ci/action-*", .github/workflows/action.yml]
+    paths: [action.yml, ".ci/github/action-*", .github/workflows/action.yml]
   pull_request:
-    paths: [action.yml, ".ci/action-*", .github/workflows/action.yml]
+    paths: [action.yml, ".ci/github/action-*", .github/workflows/action.yml]
   workflow_dispatch:
 
 permissions:

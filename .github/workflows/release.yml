@@ -43,7 +43,7 @@ jobs:
       - uses: ./.github/actions/toolchains
 
       - name: Build, try and pack it
-        run: bash .ci/package "$TARGET" packages
+        run: bash .ci/checks/package "$TARGET" packages
 
       - name: Keep the archive
         uses: actions/upload-artifact@v7
@@ -72,4 +72,4 @@ jobs:
         env:
           GH_TOKEN: ${{ github.token }}
           TAG: ${{ github.ref_name }}
-        run: bash .ci/publish "$TAG" packages
+        run: bash .ci/github/publish "$TAG" packages

@@ -33,7 +33,7 @@ jobs:
         env:
           BASE: ${{ github.event.pull_request.base.sha || github.event.before }}
         run: |
-          jobs=$(bash .ci/changed "$BASE")
+          jobs=$(bash .ci/github/changed "$BASE")
           echo "jobs=$jobs" >>"$GITHUB_OUTPUT"
 
   check:

@@ -22,7 +22,7 @@ pub(crate) fn build(name: &str) -> Result<PathBuf> {
     ]);
     let manifest = format!("examples/{name}/Cargo.toml");
     if Path::new(&manifest).exists() {
-        // The folder and the flags of `.ci/real-code`, so that these workspaces share what they can.
+        // The folder and the flags of `.ci/checks/real-code`, so that these workspaces share what they can.
         cargo.args(["--manifest-path", &manifest, "--target-dir", "target/real-code"]);
         cargo.env("RUSTFLAGS", "--cfg tokio_unstable");
     } else if Path::new(&format!("examples/{name}/go.mod")).exists() {

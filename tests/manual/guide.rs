@@ -15,7 +15,7 @@ const PAGES: [(&str, &str, Commands); 3] = [
     ("docs/reference/nodes.md", "fixed_leader", OF_NODES),
 ];
 
-/// `.ci/light` builds a crate with this dependency.
+/// `.ci/checks/light` builds a crate with this dependency.
 const ADD: &str = "cargo add highwater-light --rename highwater --path ../highwater/crates/light --no-default-features --features web";
 
 const OF_NODES: Commands = &[

@@ -46,7 +46,7 @@ const COMMANDS_OF_KAFKA: &[(Ends, &str)] = &[
         With(1),
         "highwater explore --model kraft:kip-966 --equal-epoch apply --brokers 3 --replication-factor 3 --init-isr-size 3 --lags 1 --fencings 1 --data-loss-shutdowns 0 --invariant acknowledged-on-leader",
     ),
-    // These commands need a JDK: `.ci/kafka` tests them.
+    // These commands need a JDK: `.ci/kafka/scenarios` tests them.
     (
         Elsewhere,
         "mvn -f crates/kafka-driver/pom.xml dependency:copy-dependencies -DoutputDirectory=$PWD/jars",

@@ -1,4 +1,4 @@
-//! Validates JSON against a schema, for the keywords that this repository uses. `.ci/browser` uses an independent
+//! Validates JSON against a schema, for the keywords that this repository uses. `.ci/checks/browser` uses an independent
 //! validator as well.
 
 use serde_json::Value;

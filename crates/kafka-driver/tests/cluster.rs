@@ -1,4 +1,4 @@
-//! Drives a real cluster. `HIGHWATER_KAFKA` names the folder with Kafka's jars; `.ci/kafka` runs these tests.
+//! Drives a real cluster. `HIGHWATER_KAFKA` names the folder with Kafka's jars; `.ci/kafka/scenarios` runs these tests.
 
 use highwater_data_folders::{Filter, Folder, Kind, validate};
 use serde_json::{Value, json};
@@ -156,7 +156,7 @@ fn hello(folder: &Path) -> Value {
 }
 
 #[test]
-#[ignore = "needs Apache Kafka: run .ci/kafka"]
+#[ignore = "needs Apache Kafka: run .ci/kafka/scenarios"]
 fn settings_that_kafka_would_ignore_are_refused() {
     let folder = tempfile::tempdir().unwrap();
     let answer = |setting| {
@@ -188,7 +188,7 @@ fn settings_that_kafka_would_ignore_are_refused() {
 }
 
 #[test]
-#[ignore = "needs Apache Kafka: run .ci/kafka"]
+#[ignore = "needs Apache Kafka: run .ci/kafka/scenarios"]
 fn kafka_loses_a_record_that_two_brokers_acknowledged() {
     let folder = tempfile::tempdir().unwrap();
     let mut driver = Driver::start(folder.path(), &[]);
@@ -223,7 +223,7 @@ fn kafka_loses_a_record_that_two_brokers_acknowledged() {
 }
 
 #[test]
-#[ignore = "needs Apache Kafka: run .ci/kafka"]
+#[ignore = "needs Apache Kafka: run .ci/kafka/scenarios"]
 fn a_read_fails_unless_it_reaches_the_end() {
     let folder = tempfile::tempdir().unwrap();
     let mut driver = Driver::start(folder.path(), &[PATIENT]);
@@ -274,7 +274,7 @@ fn a_read_fails_unless_it_reaches_the_end() {
 }
 
 #[test]
-#[ignore = "needs Apache Kafka: run .ci/kafka"]
+#[ignore = "needs Apache Kafka: run .ci/kafka/scenarios"]
 fn settings_of_the_user_replace_those_of_the_driver() {
     let folder = tempfile::tempdir().unwrap();
     // Kafka rejects each of the first two together with the driver's own values.
@@ -297,7 +297,7 @@ fn settings_of_the_user_replace_those_of_the_driver() {
 }
 
 #[test]
-#[ignore = "needs Apache Kafka: run .ci/kafka"]
+#[ignore = "needs Apache Kafka: run .ci/kafka/scenarios"]
 fn a_power_loss_removes_only_unsynced_records() {
     let folder = tempfile::tempdir().unwrap();
     let settings = ["log.flush.interval.messages=2", PATIENT];
@@ -327,7 +327,7 @@ fn a_power_loss_removes_only_unsynced_records() {
 }
 
 #[test]
-#[ignore = "needs Apache Kafka: run .ci/kafka"]
+#[ignore = "needs Apache Kafka: run .ci/kafka/scenarios"]
 fn a_power_loss_keeps_records_that_a_timer_synced() {
     let folder = tempfile::tempdir().unwrap();
     let settings = [
@@ -343,7 +343,7 @@ fn a_power_loss_keeps_records_that_a_timer_synced() {
 }
 
 #[test]
-#[ignore = "needs Apache Kafka: run .ci/kafka"]
+#[ignore = "needs Apache Kafka: run .ci/kafka/scenarios"]
 fn records_of_every_codec_are_read_and_lose_power() {
     for (codec, number) in ["gzip", "snappy", "lz4", "zstd"].into_iter().zip(1..) {
         let folder = tempfile::tempdir().unwrap();

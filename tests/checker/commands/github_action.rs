@@ -30,7 +30,7 @@ fn step(job: &TempDir, script: &str) -> Command {
     let path = env::join_paths(own.into_iter().chain(env::split_paths(&path))).unwrap();
     fs::create_dir_all(job.path().join("repository")).unwrap();
     let mut bash = limited("bash");
-    bash.arg(project(".ci").join(script))
+    bash.arg(project(".ci/github").join(script))
         .current_dir(job.path().join("repository"))
         .env("PATH", path)
         .env("RUNNER_TEMP", job.path())
