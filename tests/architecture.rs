@@ -1,4 +1,4 @@
-//! Every test file is run, and `docs/internals/architecture.md` draws the true dependencies of the crates.
+//! Every test file is run, and the code has the layers that `docs/internals/architecture.md` lists.
 
 use crate::support::files::{files, project};
 use std::collections::{BTreeMap, BTreeSet};
@@ -49,42 +49,105 @@ fn every_test_file_is_run() {
     assert_declared(&own, &read(own.join("main.rs")), &["build", "main", "program"]);
 }
 
-/// The dependencies of each crate, without the common prefix.
-fn dependencies() -> BTreeMap<String, BTreeSet<String>> {
-    let crates =
-        ["crates", "models", "tools"].into_iter().flat_map(|folder| files(project(folder)));
-    let crates = crates.filter(|folder| folder.is_dir());
-    let manifests = crates.chain([".", "invariants"].map(project));
-    let of_manifest = |folder: PathBuf| {
-        let text = fs::read_to_string(folder.join("Cargo.toml")).unwrap();
-        let name = text.split("\nname = \"").nth(1).unwrap().split('"').next().unwrap().to_owned();
-        let listed = text.split("\n[dependencies]\n").nth(1).unwrap_or_default();
-        let listed = listed.split("\n[").next().unwrap().lines();
-        let named = listed.filter_map(|line| line.strip_prefix("highwater-"));
-        let named = named.map(|line| line.split(['.', ' ']).next().unwrap().to_owned());
-        (name.trim_start_matches("highwater-").to_owned(), named.collect())
+/// The floor of each name in the tables of a section, whose rows begin with a floor and a name.
+fn floors(heading: &str) -> BTreeMap<String, u32> {
+    let page = read("docs/internals/architecture.md");
+    let section = page.split_once(heading).unwrap().1.split("\n## ").next().unwrap();
+    let row = |line: &str| {
+        let (floor, rest) = line.strip_prefix("| ")?.split_once(" | `")?;
+        Some((rest.split_once('`')?.0.to_owned(), floor.parse().ok()?))
     };
-    manifests.map(of_manifest).collect()
+    section.lines().filter_map(row).collect()
 }
 
-/// Whether `from` uses `to`, or something that does.
-fn reaches(uses: &BTreeMap<String, BTreeSet<String>>, from: &str, to: &str) -> bool {
-    uses[from].iter().any(|one| one == to || reaches(uses, one, to))
+/// Asserts that `floors` lists exactly the keys of `uses`, and that each stands above all that it uses.
+fn assert_layered(uses: &BTreeMap<String, BTreeSet<String>>, floors: &BTreeMap<String, u32>) {
+    assert_eq!(Vec::from_iter(uses.keys()), Vec::from_iter(floors.keys()));
+    for (user, used) in uses {
+        for other in used {
+            assert!(floors[other] < floors[user], "{user} must not use {other}");
+        }
+    }
 }
 
 #[test]
-fn the_picture_of_the_crates_is_true() {
-    let uses = dependencies();
-    let mut arrows = BTreeSet::new();
-    for (from, named) in &uses {
-        // The picture omits a dependency that follows from others.
-        let by_another =
-            |to: &String| named.iter().any(|other| other != to && reaches(&uses, other, to));
-        arrows
-            .extend(named.iter().filter(|to| !by_another(to)).map(|to| format!("{from} --> {to}")));
+fn crates_use_only_lower_floors() {
+    let mut folders = vec!["invariants".to_owned()];
+    for parent in ["crates", "models", "tools"] {
+        let crates = files(project(parent)).into_iter().filter(|it| it.is_dir());
+        folders.extend(crates.map(|it| format!("{parent}/{}", stem(&it))));
     }
-    let page = fs::read_to_string(project("docs/internals/architecture.md")).unwrap();
-    let (_, section) = page.split_once("## Dependencies").unwrap();
-    let drawn = section.lines().map(str::trim).filter(|line| line.contains(" --> "));
-    assert_eq!(arrows, drawn.map(str::to_owned).collect());
+    let folder_of = |line: &str| {
+        let name = line.strip_prefix("highwater-")?.split(['.', ' ']).next()?;
+        Some(folders.iter().find(|it| stem(Path::new(it)) == name).unwrap().clone())
+    };
+    let dependencies = |folder: &String| {
+        let manifest = read(format!("{folder}/Cargo.toml"));
+        let listed = manifest.split("\n[dependencies]\n").nth(1).unwrap_or_default();
+        let listed = listed.split("\n[").next().unwrap().lines();
+        (folder.clone(), listed.filter_map(folder_of).collect())
+    };
+    let uses: BTreeMap<_, BTreeSet<_>> = folders.iter().map(dependencies).collect();
+    assert_layered(&uses, &floors("## The crates"));
+    for (user, used) in uses.iter().filter(|(user, _)| user.starts_with("crates/")) {
+        assert!(!used.iter().any(|it| it.starts_with("models/")), "{user} knows a protocol");
+    }
+    assert!(!uses["crates/engine"].contains("invariants"));
+}
+
+/// The first name of each path that follows `prefix` in `code`, also within braces.
+fn names_after<'c>(code: &'c str, prefix: &str) -> Vec<&'c str> {
+    let name =
+        |path: &'c str| path.trim().split(|it: char| !it.is_alphanumeric() && it != '_').next();
+    let of_path = |path: &'c str| match path.strip_prefix('{') {
+        Some(list) => list.split('}').next().unwrap().split(',').collect(),
+        None => vec![path],
+    };
+    code.split(prefix).skip(1).flat_map(of_path).filter_map(name).collect()
+}
+
+/// For each module of a crate, the others that it names outside of comments and tests.
+fn modules_of(folder: &str) -> BTreeMap<String, BTreeSet<String>> {
+    let root = project(folder).join("src");
+    let modules: Vec<_> = files(&root).into_iter().filter(|it| stem(it) != "lib").collect();
+    // An item of the crate's root belongs to the module that has it.
+    let mut owners: BTreeMap<_, _> = modules.iter().map(|it| (stem(it), stem(it))).collect();
+    let lib = read(root.join("lib.rs"));
+    for export in lib.split("\npub use ").skip(1).filter_map(|it| it.split(';').next()) {
+        let owner = export.split("::").next().unwrap();
+        if owners.contains_key(owner) {
+            let items = &export[export.rfind("::").unwrap()..];
+            owners.extend(names_after(items, "::").into_iter().map(|item| (item, owner)));
+        }
+    }
+    let uses = |module: &PathBuf| {
+        let mut used = BTreeSet::new();
+        let is_test = |file: &PathBuf| {
+            file.strip_prefix(&root).unwrap().iter().any(|it| stem(it.as_ref()) == "tests")
+        };
+        for file in sources(module).iter().filter(|it| !is_test(it)) {
+            let text = read(file);
+            let lines = text.split("#[cfg(test)]\nmod tests {").next().unwrap().lines();
+            let code: String = lines.filter(|line| !line.trim_start().starts_with("//")).collect();
+            let named = names_after(&code, "crate::");
+            used.extend(named.iter().filter_map(|it| owners.get(it)).map(|&it| it.to_owned()));
+        }
+        used.remove(stem(module));
+        (stem(module).to_owned(), used)
+    };
+    modules.iter().map(uses).collect()
+}
+
+#[test]
+fn modules_of_nodes_use_only_lower_floors() {
+    assert_layered(&modules_of("crates/nodes"), &floors("## The modules of nodes"));
+}
+
+#[test]
+fn the_traits_of_a_model_import_no_engine() {
+    let uses = modules_of("crates/engine");
+    let core = ["model", "panel", "result", "test_scope"].map(str::to_owned).into();
+    for module in &core {
+        assert!(uses[module].is_subset(&core), "{module} uses {:?}", uses[module]);
+    }
 }

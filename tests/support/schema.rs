@@ -1,5 +1,5 @@
-//! Validates JSON against a schema, for the keywords that this repository uses. `.ci/checks/browser` uses an independent
-//! validator as well.
+//! Validates JSON against a schema, for the keywords that this repository uses. `.ci/checks/browser` uses an
+//! independent validator as well.
 
 use serde_json::Value;
 

@@ -1,5 +1,5 @@
-//! Checks of real systems: `play` drives them, `validate` reads their traces, histories and data folders, and `risk` their
-//! configuration.
+//! Checks of real systems: `play` drives them, `validate` reads their traces, histories and data folders, and `risk`
+//! their configuration.
 
 mod play_generated;
 mod play_lost_record;

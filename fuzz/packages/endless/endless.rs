@@ -1,4 +1,4 @@
-//! A node that loops for ever at its sixth write. `.ci/checks/fuzz` tests that `-timeout` saves an input which shows that.
+//! A node that loops for ever at its sixth write. `.ci/checks/fuzz` tests that `-timeout` saves its input.
 
 #![no_main]
 

@@ -1,4 +1,5 @@
-//! Every kind of violation of nodes, and how a proof treats it. A new kind must get its place here.
+//! Every kind of violation of nodes, and how a proof treats it. A new kind must get its place here, or
+//! in `invariants/kinds.txt` if it is of that crate.
 
 use std::collections::BTreeSet;
 use std::fs::{read_dir, read_to_string};
@@ -6,24 +7,15 @@ use std::path::{Path, PathBuf};
 
 /// The checks report these at a step, from what [`view`](super::super::view) has. A proof runs the same checks.
 const OF_STEPS: &str = "
-    accepted-above-hw accepted-below-min-insync accepted-with-dead-isr-member accepted-without-isr-member
-    accepted-without-quorum acked-not-in-history acked-not-on-leader answered-after-loss answered-before-append
-    appended-below-min-insync applied-hw-decreased applied-prefixes-disagree committed-again committed-beyond-log
-    committed-twice committed-without-quorum committed-write-refused cut-below-own-hw
-    controller-epoch-decreased controller-epoch-names-two-assignments
-    electable-node-lacks-committed-entry epoch-and-offset-name-two-entries epoch-decreased-in-log foreign-leader-obeyed
-    hw-decreased isr-member-lacks-committed-entry isr-members-disagree leader-lacks-committed-entry
-    leader-replaced-committed-entry no-leader read-above-hw read-at-follower read-behind-own-hw read-not-committed
-    read-not-in-log read-not-in-log-order read-not-last-committed read-not-linearizable read-of-unwritten-value
-    readmitted-node-lacks-committed-entry reads-disagree refused-write-changed-log refused-write-committed
-    refused-write-took-effect stale-broker-epoch-obeyed stale-controller-epoch-obeyed stale-epoch-obeyed
-    uncommitted-entry-applied uncommitted-entry-compacted
-    unknown-entry-compacted unwritten-value-committed value-read-twice weak-read-not-committed writes-out-of-order
-    wrong-applied-state wrong-entry-compacted";
+    answered-after-loss answered-before-append applied-hw-decreased committed-twice committed-write-refused
+    electable-node-lacks-committed-entry epoch-decreased-in-log no-leader read-not-in-log-order read-not-linearizable
+    read-of-unwritten-value readmitted-node-lacks-committed-entry reads-disagree refused-write-took-effect
+    stale-epoch-obeyed uncommitted-entry-applied unwritten-value-committed value-read-twice weak-read-not-committed
+    writes-out-of-order wrong-applied-state";
 
 /// The checks report these after recovery. A proof finds them by [`losses`](super::super::losses), and the verdict of
 /// `--no-second-phase` names them as left out.
-const OF_LOSSES: &str = "acked-on-no-node committed-entry-lost serves-a-shorter-history";
+const OF_LOSSES: &str = "committed-entry-lost";
 
 /// These violate `recovery`. Both verdicts name them as left out, as "progress".
 const OF_PROGRESS: &str = "
@@ -31,8 +23,8 @@ const OF_PROGRESS: &str = "
     hw-not-learned isr-shrinks-under-load logs-stay-different no-answer-under-load no-catch-up-without-writes
     no-hw-without-writes no-live-leader no-read-answered no-write-accepted node-never-recovers
     not-served-after-follower-dies not-served-after-leader-dies not-served-while-down replica-stays-out
-    request-forgotten request-not-answered retries-never-succeed slow-replica-delays-reads
-    slow-replica-delays-writes write-fails-under-load write-hangs-under-load";
+    request-forgotten request-not-answered retries-never-succeed slow-replica-delays-reads slow-replica-delays-writes
+    write-fails-under-load write-hangs-under-load";
 
 fn in_project(path: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../..").join(path)
@@ -55,31 +47,36 @@ fn invariant_of(module: &Path) -> String {
     module.file_name().unwrap().to_str().unwrap().replace('_', "-")
 }
 
+/// Asserts that the code of these modules has exactly the `listed` kinds.
+fn assert_listed<'l>(modules: &BTreeSet<PathBuf>, listed: impl Iterator<Item = &'l str>) {
+    let code: String = modules.iter().map(|it| code(it)).collect();
+    let is_word = |it: &str| !it.is_empty() && it.bytes().all(|it| it.is_ascii_lowercase());
+    let is_kind = |text: &&str| {
+        text.contains('-') && text.split('-').all(is_word) && crate::checks::named(text).is_none()
+    };
+    let found: BTreeSet<_> = code.split('"').filter(is_kind).collect();
+    let listed = listed.collect();
+    assert_eq!(found.symmetric_difference(&listed).collect::<Vec<_>>(), [&""; 0]);
+}
+
 #[test]
-fn every_kind_is_checked_or_named_as_left_out() {
+fn every_kind_of_nodes_is_checked_or_left_out() {
+    let own = ["crates/nodes/src/checks", "crates/nodes/src/progress/judge"].map(in_project);
+    let listed = [OF_STEPS, OF_LOSSES, OF_PROGRESS].into_iter().flat_map(str::split_whitespace);
+    assert_listed(&own.into(), listed);
+}
+
+#[test]
+fn every_shared_kind_is_checked_or_left_out() {
     let mut all = modules(&in_project("invariants/src/properties"));
     // Nodes have their own check of linearizability.
     all.retain(|module| {
         crate::checks::named(&invariant_of(module)).is_some()
             && !module.ends_with("client_linearizability")
     });
-    all.extend(
-        [
-            "crates/nodes/src/checks",
-            "crates/nodes/src/progress/judge",
-            "invariants/src/distributed",
-        ]
-        .map(in_project),
-    );
-    let code: String = all.iter().map(|it| code(it)).collect();
-    let is_word = |it: &str| !it.is_empty() && it.bytes().all(|it| it.is_ascii_lowercase());
-    let is_kind = |text: &&str| {
-        text.contains('-') && text.split('-').all(is_word) && crate::checks::named(text).is_none()
-    };
-    let found: BTreeSet<_> = code.split('"').filter(is_kind).collect();
-    let listed =
-        [OF_STEPS, OF_LOSSES, OF_PROGRESS].into_iter().flat_map(str::split_whitespace).collect();
-    assert_eq!(found.symmetric_difference(&listed).collect::<Vec<_>>(), [&""; 0]);
+    all.insert(in_project("invariants/src/distributed"));
+    let listed = read_to_string(in_project("invariants/kinds.txt")).unwrap();
+    assert_listed(&all, listed.lines().filter(|it| !it.is_empty() && !it.starts_with('#')));
 }
 
 /// `Checks::missing` and the report of `explore` rely on this list.
