@@ -1,6 +1,7 @@
 //! The faults that a protocol claims to survive.
 //!
-//! To add a fault, append a row to the table here, and its step to [`Step`](crate::Step). The compiler names the rest.
+//! To add a fault, append a row to the table here, and its step to [`Step`](crate::Step). The compiler names each
+//! `match` that needs it. A fault that lasts also needs an end, in `progress/driver/healing.rs`.
 
 use highwater_base::text::expected;
 use std::fmt;
