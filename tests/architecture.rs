@@ -35,7 +35,8 @@ fn assert_declared(folder: &Path, modules: &str, others: &[&str]) {
         }
         assert!(modules.contains(&format!("mod {name};")), "{} is not run", path.display());
         if path.is_dir() {
-            assert_declared(&path, &read(path.join("mod.rs")), &[]);
+            let roots = [path.join("mod.rs"), path.with_extension("rs")];
+            assert_declared(&path, &read(roots.iter().find(|it| it.exists()).unwrap()), &[]);
         }
     }
 }
