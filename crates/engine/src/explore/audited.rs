@@ -80,17 +80,11 @@ impl<M: Checked> Audited for Explorable<'_, M> {
         (self.second_phase && !self.space.symmetries.is_empty()).then(|| {
             let (Node { mut state, mut ghost, .. }, model) = (node.clone(), self.space.model);
             let mut findings = Findings::default();
+            let phase = &mut LaterPhase::default();
             let ended = caught(|| {
                 model
-                    .settle(&mut state, &mut ghost, &mut findings, &mut LaterPhase::default())
-                    .or_else(|| {
-                        model.recover(
-                            &mut state,
-                            &mut ghost,
-                            &mut findings,
-                            &mut LaterPhase::default(),
-                        )
-                    })
+                    .settle(&mut state, &mut ghost, &mut findings, phase)
+                    .or_else(|| model.recover(&mut state, &mut ghost, &mut findings, phase))
             });
             u64::from(ended.is_err() || !findings.violations.is_empty())
         })
