@@ -13,7 +13,7 @@ mod actors;
 use highwater::model::Checked;
 use highwater::nodes::Nodes;
 use highwater_engine::explore::{Bounds, Exploration};
-use highwater_engine::search::{Campaign, SequenceOptions, Stop};
+use highwater_engine::search::{Campaign, SequenceOptions, Sequences, Stop};
 use highwater_registry::proof::{End, Task, prove};
 use stateright::actor::{LossyNetwork, Network};
 use stateright::{Checker, Model};
@@ -91,7 +91,7 @@ fn main() {
 
     let model = abd::model();
     let (source, _) =
-        Nodes::usual_sequences().source_of_usual_length(&model, &SequenceOptions::default());
+        Sequences::usual(&model).source_of_usual_length(&model, &SequenceOptions::default());
     let (selection, stop) = (model.usual(), Stop::AtEnd);
     let campaign = Campaign {
         source: &source,

@@ -10,7 +10,7 @@ use highwater::model::{Checked, Model};
 use highwater::nodes::Nodes;
 use highwater::run::{Scenario, run};
 use highwater_engine::model::without;
-use highwater_engine::search::SequenceOptions;
+use highwater_engine::search::{SequenceOptions, Sequences};
 use proptest::prelude::*;
 use proptest::sample::select;
 
@@ -157,7 +157,7 @@ fn runs(
     let choices = (clusters, profiles, any::<u64>(), 0..stresses);
     // Another seed is no simpler, so the report does the shrinking.
     choices.no_shrink().prop_map(|(model, profile, seed, sequence)| {
-        let sequences = Cluster::usual_sequences();
+        let sequences = Sequences::usual(&model);
         let profile = sequences.profiles.iter().copied().find(|it| it.name == profile);
         let options = SequenceOptions { operations: 20..=200, profile, weights: Vec::new() };
         sequences.source(&model, &options).draw(seed, sequence, Vec::new())

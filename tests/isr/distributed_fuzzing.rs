@@ -5,6 +5,7 @@ use highwater::isr_distributed::{Broker, model, registration};
 use highwater::nodes::Nodes;
 use highwater::run::Scenario;
 use highwater::scenario::ScenarioFile;
+use highwater_engine::bytes::usual_codec;
 use highwater_engine::model::without;
 use serde_json::Value;
 use std::collections::BTreeSet;
@@ -12,7 +13,7 @@ use std::collections::BTreeSet;
 type Cluster = Nodes<Broker>;
 
 fn decode(model: &Cluster, input: &[u8]) -> Result<Scenario<Cluster>, String> {
-    Cluster::usual_codec().decode(model, input)
+    usual_codec(model).decode(model, input)
 }
 
 fn json(scenario: Scenario<Cluster>) -> Value {
@@ -77,7 +78,7 @@ fn inputs_without_parameters_keep_their_meaning() {
 fn an_input_stores_its_parameters_by_name() {
     let input = b"highwater-input/1 {\"nodes\":4,\"leases\":0,\"stress\":\"leader-down,busy\"}\n\0";
     let scenario = decode(&registration().model, input).unwrap();
-    assert_eq!(Cluster::usual_codec().encode(&scenario).unwrap(), input);
+    assert_eq!(usual_codec(&scenario.model).encode(&scenario).unwrap(), input);
     let parameters = &json(scenario)["parameters"];
     assert_eq!(parameters["nodes"], 4);
     assert_eq!(parameters["leases"], 0);

@@ -5,7 +5,7 @@ use highwater::run::Scenario;
 use highwater::{nodes::*, prelude::*};
 use highwater_engine::model::Aftermath;
 use highwater_engine::run::difference_of_runs;
-use highwater_engine::search::SequenceOptions;
+use highwater_engine::search::{SequenceOptions, Sequences};
 use highwater_tokio::{Host, Links, Service, Tokio};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
@@ -312,7 +312,7 @@ fn select_depends_only_on_the_seed() {
     let steps = ["select"; 32].join(" ");
     let (_, branches) = after(&steps);
     assert!(branches.contains(&1) && branches.contains(&2) && after(&steps).1 == branches);
-    let source = Nodes::usual_sequences().source(&model(), &SequenceOptions::default());
+    let source = Sequences::usual(&model()).source(&model(), &SequenceOptions::default());
     assert!((0..20).all(|index| {
         difference_of_runs(&source.draw(0, index, Vec::new()), Aftermath::Whole, 1).is_none()
     }));

@@ -1,14 +1,14 @@
 //! What `highwater search` finds in the protocol. `.ci/mutants distributed` judges mutants by this test alone.
 
 use highwater_engine::model::Checked;
-use highwater_engine::search::{Campaign, SequenceOptions, Stop};
+use highwater_engine::search::{Campaign, SequenceOptions, Sequences, Stop};
 use highwater_isr_distributed::{Broker, registration};
 use highwater_nodes::Nodes;
 
 #[test]
 fn a_search_finds_no_mistake() {
     let model = registration().model;
-    let source = &Nodes::<Broker>::usual_sequences()
+    let source = &Sequences::usual(&model)
         .source(&model, &SequenceOptions { operations: 20..=300, ..Default::default() });
     let range = 0..16_000;
     let selection = model.usual();

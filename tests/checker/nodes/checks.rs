@@ -8,8 +8,8 @@ use highwater_base::test_size::sized;
 use highwater_engine::explore::Bounds;
 use highwater_engine::live;
 use highwater_engine::model::without;
-use highwater_engine::search::SequenceOptions;
 use highwater_engine::search::shrink::{Shrinker, Target};
+use highwater_engine::search::{SequenceOptions, Sequences};
 use highwater_tests::scope::unchecked;
 use std::collections::BTreeSet;
 
@@ -141,7 +141,7 @@ fn plain() -> Nodes<Server> {
 }
 
 fn runs(model: &Nodes<Server>) -> impl Iterator<Item = Scenario<Nodes<Server>>> + use<> {
-    let source = Nodes::<Server>::usual_sequences().source(model, &SequenceOptions::default());
+    let source = Sequences::usual(model).source(model, &SequenceOptions::default());
     (0..sized(100, 500)).map(move |index| source.draw(0, index, Vec::new()))
 }
 

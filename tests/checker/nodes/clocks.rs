@@ -2,7 +2,7 @@
 
 use highwater::{nodes::*, prelude::*};
 use highwater_base::dice::seeds;
-use highwater_engine::search::SequenceOptions;
+use highwater_engine::search::{SequenceOptions, Sequences};
 use std::time::Duration;
 
 model! { struct Watches; }
@@ -60,7 +60,7 @@ fn look(model: &Nodes<Watch>, cluster: &Cluster<Watch>, node: Id) -> Watch {
 fn extremes(model: &Nodes<Watch>) -> (u128, bool) {
     let options = SequenceOptions { operations: 40..=40, ..SequenceOptions::default() };
     let (source, mut ratio, mut was_late) =
-        (Nodes::usual_sequences().source(model, &options), 0, false);
+        (Sequences::usual(model).source(model, &options), 0, false);
     for seed in seeds(60) {
         let mut cluster = model.start(0).unwrap();
         let all =

@@ -7,7 +7,7 @@ use highwater::scenario::ScenarioFile;
 use highwater::{nodes::*, prelude::*};
 use highwater_engine::explore::{Bounds, Exploration};
 use highwater_engine::model::starts_of;
-use highwater_engine::search::SequenceOptions;
+use highwater_engine::search::{SequenceOptions, Sequences};
 use highwater_nodes::{HintedCall as Call, Hosted};
 use highwater_render::trace_text;
 use highwater_tests::scope::{Method, topics};
@@ -178,7 +178,7 @@ fn model(nodes: usize, quirk: Quirk) -> Nodes<Store> {
 /// The violations in random runs, as `invariant/kind: evidence`.
 fn violations(model: &Nodes<Store>) -> BTreeSet<String> {
     let options = SequenceOptions { operations: 30..=30, ..SequenceOptions::default() };
-    let source = Nodes::<Store>::usual_sequences().source(model, &options);
+    let source = Sequences::usual(model).source(model, &options);
     let failures = (0..150).flat_map(|index| source.draw(0, index, Vec::new()).verdict().failures);
     let failures = failures.map(|it| (it.property(), it.violation.evidence));
     failures
@@ -335,6 +335,6 @@ fn a_panic_in_a_restart_is_a_violation_in_pictures_and_under_symmetry() {
 fn millions_of_initial_states_are_counted_without_making_them() {
     let model = model(3, Quirk::ChoosesATimeout);
     assert_eq!(starts_of(&model), 150 * 150 * 150);
-    let source = Nodes::<Store>::usual_sequences().source(&model, &SequenceOptions::default());
+    let source = Sequences::usual(&model).source(&model, &SequenceOptions::default());
     assert!((0..4).any(|index| source.draw(0, index, Vec::new()).start > 150 * 150));
 }

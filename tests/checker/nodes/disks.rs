@@ -3,6 +3,7 @@
 use highwater::run::Scenario;
 use highwater::{nodes::*, prelude::*};
 use highwater_base::dice::seeds;
+use highwater_engine::bytes::usual_codec;
 use highwater_engine::explore::{Bounds, Exploration};
 use highwater_engine::search::Dice;
 use std::collections::BTreeSet;
@@ -197,7 +198,8 @@ fn explorations_cover_files_and_errors() {
 
 #[test]
 fn fuzz_inputs_reach_only_declared_faults() {
-    let (model, codec) = (declare(Nodes::new(2, Files)), Nodes::usual_codec());
+    let model = declare(Nodes::new(2, Files));
+    let codec = usual_codec(&model);
     let steps = vec![write(0), Step::UnevenPowerLoss { node: NODE, first: 0, second: 2 }];
     let bytes = codec.encode(&Scenario::new(model.clone(), steps.clone())).unwrap();
     assert_eq!(codec.decode(&model, &bytes).unwrap().operations, steps);

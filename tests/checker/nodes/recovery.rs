@@ -6,7 +6,7 @@ use highwater::{nodes::*, prelude::*};
 use highwater_base::dice::{Dice, seeds};
 use highwater_base::test_size::sized;
 use highwater_engine::explore::{Bounds, Exploration, Explored};
-use highwater_engine::search::SequenceOptions;
+use highwater_engine::search::{SequenceOptions, Sequences};
 use highwater_nodes::Plain;
 use serde_json::{Value as Json, json};
 use std::time::Duration;
@@ -177,7 +177,7 @@ fn load_and_failover_fail_exactly_where_the_protocol_does() {
         }
         let parameter = model.parameters().into_iter().find(|it| it.name() == "stress");
         parameter.unwrap().set_text(&mut model, stress).unwrap();
-        let source = Nodes::usual_sequences().source(&model, &SequenceOptions::default());
+        let source = Sequences::usual(&model).source(&model, &SequenceOptions::default());
         let failures = source.draw(seed, seed % 2, Vec::new()).verdict().failures;
         let expected = match (stress, when_busy) {
             ("load", 1) => Some("write-fails-under-load"),

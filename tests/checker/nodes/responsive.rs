@@ -6,7 +6,7 @@ use highwater::run::Scenario;
 use highwater::{nodes::*, prelude::*};
 use highwater_base::dice::{Dice, seeds};
 use highwater_base::test_size::sized;
-use highwater_engine::search::SequenceOptions;
+use highwater_engine::search::{SequenceOptions, Sequences};
 use std::collections::BTreeSet;
 
 model! {
@@ -191,7 +191,7 @@ fn after_any_run_a_case_fails_exactly_where_the_protocol_does() {
             _ => None,
         };
         let model = model(quirk, &case);
-        let source = Nodes::usual_sequences().source(&model, &SequenceOptions::default());
+        let source = Sequences::usual(&model).source(&model, &SequenceOptions::default());
         let found = violated(&source.draw(seed, seed % 2, Vec::new()));
         assert_eq!(found, expected, "seed {seed}: {quirk:?} in {case}");
         kinds.insert(found);
@@ -255,7 +255,7 @@ fn a_case_that_a_backlog_ends_is_not_tested() {
     let model = model(NeedsAll, "heal,follower-paused,lone-write").without_faults([Fault::Drop]);
     // The heartbeats for the paused node pile up before the write is overdue.
     let model = model.responsive_within(20, 10_000);
-    let source = &Nodes::usual_sequences().source(&model, &SequenceOptions::default());
+    let source = &Sequences::usual(&model).source(&model, &SequenceOptions::default());
     let results = campaign(source, 1, model.usual()).run(|| true, |_| ());
     let count = |name| {
         let index = model.run_facts().counted.iter().position(|it| it.starts_with(name));

@@ -3,7 +3,7 @@
 use highwater::{nodes::*, prelude::*};
 use highwater_base::dice::seeds;
 use highwater_engine::model::without;
-use highwater_engine::search::SequenceOptions;
+use highwater_engine::search::{SequenceOptions, Sequences};
 
 model! {
     struct Mirrors {
@@ -115,7 +115,7 @@ fn model() -> Nodes<Mirror> {
 
 /// Number of runs, among 200 of a profile, that commit an entry before it is stored.
 fn early_commits(model: &Nodes<Mirror>, profile: &str, seed: u64) -> usize {
-    let sequences = Nodes::usual_sequences();
+    let sequences = Sequences::usual(model);
     let profile = sequences.profiles.iter().find(|it| it.name == profile).copied();
     let options = SequenceOptions { profile, operations: 60..=100, ..Default::default() };
     let source = sequences.source(model, &options);

@@ -4,7 +4,7 @@ use highwater::invariants::{PropertyId, Selection};
 use highwater::{nodes::*, prelude::*};
 use highwater_base::dice::seeds;
 use highwater_engine::model::without;
-use highwater_engine::search::{Campaign, SequenceOptions, Stop};
+use highwater_engine::search::{Campaign, SequenceOptions, Sequences, Stop};
 use std::time::Duration;
 
 model! {
@@ -201,7 +201,7 @@ fn model() -> Nodes<Replica> {
 /// Whether a search of 1,200 runs has a stale read. It has 11 successions, of which most meet the bug.
 fn has_stale_read(model: &Nodes<Replica>, seed: u64) -> bool {
     let options = SequenceOptions { operations: Replica::LENGTHS, ..Default::default() };
-    let source = Nodes::usual_sequences().source(model, &options);
+    let source = Sequences::usual(model).source(model, &options);
     let selection = Selection::only(PropertyId::ClientLinearizability);
     let stop = Stop::AtFirstViolation;
     let campaign = Campaign {

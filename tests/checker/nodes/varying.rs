@@ -5,8 +5,8 @@ use highwater::run::Phase;
 use highwater::{nodes::*, prelude::*};
 use highwater_engine::model::Fixed;
 use highwater_engine::run::NO_PANIC;
-use highwater_engine::search::SequenceOptions;
 use highwater_engine::search::shrink::{Shrinker, Target};
+use highwater_engine::search::{SequenceOptions, Sequences};
 use highwater_tests::scope::{Method, topics};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -64,7 +64,7 @@ fn given(name: &'static str) -> Fixed {
 
 /// How many of 500 runs have each batch, window and spare.
 fn drawn(model: &Nodes<Server>, fixed: Fixed) -> BTreeMap<[u8; 3], u32> {
-    let source = Nodes::usual_sequences().fixing(fixed).source(model, &SequenceOptions::default());
+    let source = Sequences::usual(model).fixing(fixed).source(model, &SequenceOptions::default());
     let mut counts = BTreeMap::new();
     for index in 0..500 {
         let Knobs { batch, window, spare, .. } = *source.draw(0, index, Vec::new()).model.config();

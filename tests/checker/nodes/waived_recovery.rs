@@ -4,8 +4,8 @@ use crate::support::campaign::campaign;
 use highwater::model::Checked;
 use highwater::run::Scenario;
 use highwater::{nodes::*, prelude::*};
-use highwater_engine::search::SequenceOptions;
 use highwater_engine::search::shrink::Shrinking;
+use highwater_engine::search::{SequenceOptions, Sequences};
 use std::time::Duration;
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -228,7 +228,7 @@ fn clients_wait_for_a_long_timer_only_if_they_must() {
 
 /// The violated invariants of a search, and its counters that are not 0.
 fn search(model: &Nodes<Replica>) -> (Vec<&'static str>, Vec<&'static str>) {
-    let source = &Nodes::usual_sequences().source(model, &SequenceOptions::default());
+    let source = &Sequences::usual(model).source(model, &SequenceOptions::default());
     let results = campaign(source, 4000, model.usual()).run(|| true, |_| ());
     let counted =
         model.run_facts().counted.iter().zip(results.tally.counted).filter(|(_, count)| *count > 0);

@@ -102,7 +102,7 @@ fn a_fixed_number_of_nodes_is_not_drawn() {
     let model = Nodes::<Holder>::replayed(3, real::one_copy().config().clone()).with_sizes_from(1);
     let nodes = &model.parameters()[0];
     let sizes = |fixed| {
-        let sequences = Nodes::usual_sequences().fixing(fixed);
+        let sequences = Sequences::usual(&model).fixing(fixed);
         let source = sequences.source(&model, &SequenceOptions::default());
         let size = |index| nodes.as_typed(&source.draw(0, index, Vec::new()).model);
         (0..30).map(size).collect::<BTreeSet<_>>().into_iter().collect::<Vec<_>>()

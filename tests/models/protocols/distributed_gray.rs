@@ -2,9 +2,8 @@
 
 use crate::support::command::{Folder, Printed, run};
 use highwater::model::Model;
-use highwater::nodes::Nodes;
 use highwater_base::test_size::sized;
-use highwater_engine::search::SequenceOptions;
+use highwater_engine::search::{SequenceOptions, Sequences};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 
@@ -124,7 +123,7 @@ fn a_gray_failure_without_effect_is_refused() {
 fn a_long_search_keeps_drawing_each_broken_link() {
     let model = highwater::isr_distributed::model();
     let options = SequenceOptions { operations: 1..=1, ..SequenceOptions::default() };
-    let source = Nodes::usual_sequences().source(&model, &options);
+    let source = Sequences::usual(&model).source(&model, &options);
     let stress = model.parameters().into_iter().find(|it| it.name() == "stress").unwrap();
     let mut faults = BTreeSet::new();
     for sequence in 256..2048 {

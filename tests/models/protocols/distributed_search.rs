@@ -3,8 +3,7 @@
 use crate::support::command::{Folder, Printed, run};
 use crate::support::files::project;
 use highwater::model::Model;
-use highwater::nodes::Nodes;
-use highwater_engine::search::SequenceOptions;
+use highwater_engine::search::{SequenceOptions, Sequences};
 
 #[test]
 fn only_parameters_that_are_not_given_vary() {
@@ -56,7 +55,7 @@ fn a_generated_corpus_has_runs_as_long_as_those_of_a_search() {
 fn some_runs_end_with_a_write_whose_joiner_has_died() {
     let model = highwater::isr_distributed::model();
     let options = SequenceOptions { operations: 1..=1, ..SequenceOptions::default() };
-    let source = Nodes::usual_sequences().source(&model, &options);
+    let source = Sequences::usual(&model).source(&model, &options);
     let stress = model.parameters().into_iter().find(|it| it.name() == "stress").unwrap();
     let has_case = |&sequence: &u64| {
         let case = stress.get(&source.draw(0, sequence, Vec::new()).model).to_string();

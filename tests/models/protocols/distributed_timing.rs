@@ -7,7 +7,7 @@ use highwater::nodes::{Cluster, Id, LogNode, LogView, Nodes, Step};
 use highwater::run::Scenario;
 use highwater_base::test_size::sized;
 use highwater_engine::model::without;
-use highwater_engine::search::SequenceOptions;
+use highwater_engine::search::{SequenceOptions, Sequences};
 
 /// The stalls of revision 2, each with parameters that show it.
 const STALLS: [(&str, &str); 4] = [
@@ -90,7 +90,7 @@ fn first_difference(model: Nodes<Broker>) -> Option<u64> {
     let leased = with(model, "copies=255");
     let unleased = with_any_silence(with(leased.clone(), "leases=0"));
     let options = SequenceOptions { operations: 20..=200, ..SequenceOptions::default() };
-    let source = Nodes::usual_sequences().source(&leased, &options);
+    let source = Sequences::usual(&leased).source(&leased, &options);
     (0..sized(200, 5000)).find(|&sequence| {
         let mut with_leases = leased.start(0).unwrap();
         let mut without_leases = unleased.start(0).unwrap();
@@ -117,7 +117,7 @@ fn any_silence_keeps_every_run() {
         let counting = with(model(), &format!("copies=255 leases=0 min_insync={min_insync}"));
         let any = with_any_silence(counting.clone());
         let options = SequenceOptions { operations: 20..=200, ..SequenceOptions::default() };
-        let source = Nodes::usual_sequences().source(&counting, &options);
+        let source = Sequences::usual(&counting).source(&counting, &options);
         for sequence in 0..sized(100, 3000) {
             let mut clusters = [&counting, &any].map(|it| it.start(0).unwrap());
             for step in source.draw(0, sequence, Vec::new()).operations {

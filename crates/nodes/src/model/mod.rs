@@ -26,27 +26,12 @@ use highwater_engine::model::{
 };
 use highwater_engine::panel::{Panel, Story};
 use highwater_engine::run::ExactNames;
-use highwater_engine::search::Sequences;
 use highwater_engine::symmetry::{self, Symmetry};
 use highwater_invariants::Renaming;
 use highwater_registry::proof::Prover;
 use highwater_registry::similar::SimilarRuns;
 use serde_json::Value;
 use std::sync::Arc;
-
-impl<N: Node> Nodes<N> {
-    /// The runs of a search.
-    #[doc(hidden)]
-    pub fn usual_sequences() -> Sequences<Self> {
-        generate::sequences()
-    }
-
-    /// The encoding of fuzz inputs.
-    #[doc(hidden)]
-    pub fn usual_codec() -> Box<dyn Codec<Self>> {
-        Box::new(StepBytes)
-    }
-}
 
 impl<N: Node> Model for Nodes<N> {
     type State = Cluster<N>;
@@ -102,8 +87,8 @@ impl<N: Node> Model for Nodes<N> {
 
     fn capabilities(&self) -> Capabilities<Self> {
         Capabilities::new()
-            .with(Self::usual_sequences())
-            .with(Self::usual_codec())
+            .with(generate::sequences())
+            .with(Box::new(StepBytes) as Box<dyn Codec<Self>>)
             .with(shrinking::shrinking())
             .with(annotations::annotations(self))
             .with(options::effects())

@@ -16,7 +16,7 @@ use highwater::nodes::{Node, Nodes};
 use highwater::run::Scenario;
 use highwater_base::dice::{Dice, seeds};
 use highwater_base::test_size::sized;
-use highwater_engine::search::{Campaign, SequenceOptions, Source};
+use highwater_engine::search::{Campaign, SequenceOptions, Sequences, Source};
 use highwater_engine::watch::{Sightings, UndecidedRun};
 use std::collections::BTreeMap;
 use std::ops::{Range, RangeInclusive};
@@ -104,7 +104,7 @@ impl Counts {
         operations: RangeInclusive<u32>,
     ) -> Self {
         let options = SequenceOptions { operations, ..SequenceOptions::default() };
-        let source = Nodes::usual_sequences().source(model, &options);
+        let source = Sequences::usual(model).source(model, &options);
         let campaign = Campaign { seed, range: runs, ..campaign(&source, 0, model.usual()) };
         let tally = campaign.run(|| true, |_| ()).tally;
         let names = model.run_facts().counted.iter().copied();
@@ -204,7 +204,7 @@ fn a_search_names_its_first_undecided_run() {
     let design = Design { quirk: Plain as usize, beat: 4, session: 16, lag: 16, idle: 0 };
     for (steps, is_enough) in [(50, false), (100_000, true)] {
         let model = design.clone().model().with_recovery_budget(steps, 512);
-        let source = Nodes::usual_sequences().source(&model, &SequenceOptions::default());
+        let source = Sequences::usual(&model).source(&model, &SequenceOptions::default());
         let campaign = campaign(&source, 8, model.usual());
         let replayed = campaign.range.clone().find_map(|sequence| {
             let verdict = source.draw(campaign.seed, sequence, Vec::new()).verdict();

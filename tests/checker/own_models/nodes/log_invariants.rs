@@ -8,7 +8,7 @@ use highwater::run::{Phase, Scenario};
 use highwater_base::dice::seeds;
 use highwater_base::test_size::sized;
 use highwater_engine::model::without;
-use highwater_engine::search::SequenceOptions;
+use highwater_engine::search::{SequenceOptions, Sequences};
 use std::collections::{BTreeMap, BTreeSet};
 
 type Entry = (i64, String);
@@ -237,7 +237,7 @@ fn violated_without_each_rule<N: Node>(model: &Nodes<N>) -> BTreeSet<&'static st
     let broken = model.rules().into_iter().map(|rule| without(model, rule.name()).unwrap());
     let forgetful = model.clone().surviving(Fault::LoseDisk, Limit::Minority);
     let of_model = |model| {
-        let source = Nodes::<N>::usual_sequences().source(
+        let source = Sequences::usual(&model).source(
             &model,
             &SequenceOptions { operations: 200..=200, ..SequenceOptions::default() },
         );

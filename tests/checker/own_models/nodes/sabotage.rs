@@ -9,7 +9,7 @@ use highwater_base::dice::seeds;
 use highwater_base::test_size::sized;
 use highwater_engine::explore::Bounds;
 use highwater_engine::live;
-use highwater_engine::search::{Dice, SequenceOptions};
+use highwater_engine::search::{Dice, SequenceOptions, Sequences};
 use own_models::examples::{abd, multi_paxos, snapshots, viewstamped};
 use std::cell::Cell;
 use std::collections::BTreeSet;
@@ -161,7 +161,7 @@ fn compare<N>(
         let options = SequenceOptions { operations: 20..=80, ..SequenceOptions::default() };
         // The first sequences are one of each strategy.
         let run =
-            Nodes::usual_sequences().source(&model, &options).draw(seed, seed % 3, Vec::new());
+            Sequences::usual(&model).source(&model, &options).draw(seed, seed % 3, Vec::new());
         let naive = highwater_engine::run::caught(|| judge(&run)).unwrap_or_else(|why| {
             // The naive judge goes on after a violation, where a node may meet what it cannot handle.
             let is_violated = !run.verdict().failures.is_empty();

@@ -5,8 +5,9 @@ use super::reference::{Gossip, Peer};
 use highwater::model::Operation;
 use highwater::run::Scenario;
 use highwater::{nodes::*, prelude::*};
+use highwater_engine::bytes::usual_codec;
 use highwater_engine::model::without;
-use highwater_engine::search::SequenceOptions;
+use highwater_engine::search::{SequenceOptions, Sequences};
 use serde_json::{Value as Json, json};
 
 fn outcomes<N: Node>(model: &Nodes<N>, steps: &[Json]) -> (Cluster<N>, Vec<Outcome>) {
@@ -76,10 +77,8 @@ fn lists_of_faults_are_read_or_refused_with_a_remedy() {
 }
 
 fn assert_round_trips<N: Node>(model: &Nodes<N>) {
-    let (source, codec) = (
-        Nodes::<N>::usual_sequences().source(model, &SequenceOptions::default()),
-        Nodes::<N>::usual_codec(),
-    );
+    let (source, codec) =
+        (Sequences::usual(model).source(model, &SequenceOptions::default()), usual_codec(model));
     let end = |scenario: &Scenario<Nodes<N>>| {
         let mut cluster = model.start(scenario.start).unwrap();
         assert!(
@@ -107,7 +106,7 @@ fn runs_survive_files_and_fuzz_inputs() {
 #[test]
 fn mutations_reach_a_violation() {
     let model = without(&raft::model(), "vote-for-recent-log").unwrap();
-    let (codec, mut data, mut size) = (Nodes::<Replica>::usual_codec(), [0; 1 + 4 * 200], 0);
+    let (codec, mut data, mut size) = (usual_codec(&model), [0; 1 + 4 * 200], 0);
     let is_found = (0..100_000).any(|seed| {
         size = model.mutate(&mut data, size, 1 + 4 * 200, seed);
         assert_eq!(size % 4, 1);

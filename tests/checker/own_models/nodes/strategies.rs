@@ -6,28 +6,28 @@ use highwater::{nodes::*, prelude::*};
 use highwater_engine::model::without;
 use highwater_engine::search::shrink::{Shrinker, Target};
 use highwater_engine::search::{
-    Campaign, Results, Seen, SequenceOptions, Source, Stop, lineage_of, next_stop,
+    Campaign, Results, Seen, SequenceOptions, Sequences, Source, Stop, lineage_of, next_stop,
 };
 use own_models::courier;
 use own_models::examples::viewstamped;
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-type Sequences<N> = Box<dyn Source<Nodes<N>> + Send>;
+type AnySource<N> = Box<dyn Source<Nodes<N>> + Send>;
 
-fn source<N: Node>(model: &Nodes<N>, profile: &str, options: SequenceOptions) -> Sequences<N> {
-    let sequences = Nodes::usual_sequences();
+fn source<N: Node>(model: &Nodes<N>, profile: &str, options: SequenceOptions) -> AnySource<N> {
+    let sequences = Sequences::usual(model);
     let profile = sequences.profiles.iter().find(|it| it.name == profile).copied();
     sequences.source(model, &SequenceOptions { profile, ..options })
 }
 
-fn usual<N: Node>(model: &Nodes<N>, profile: &str) -> Sequences<N> {
+fn usual<N: Node>(model: &Nodes<N>, profile: &str) -> AnySource<N> {
     source(model, profile, SequenceOptions { operations: N::LENGTHS, ..Default::default() })
 }
 
 fn search<N: Node>(
     model: &Nodes<N>,
-    source: &Sequences<N>,
+    source: &AnySource<N>,
     range: Range<u64>,
     stop: Stop,
 ) -> Results {
