@@ -137,6 +137,12 @@ func TestEmptyListsStayInTheView(t *testing.T) {
 	expect(t, p.model(), `"electable":[]`, `{"op":"start","id":0}`)
 }
 
+func TestEntriesMayLackEpochs(t *testing.T) {
+	log := hw.Log{WithoutEpochs: true, Snapshot: hw.Snapshot{Entries: 2}, Entries: []hw.Entry{{Value: 3}}}
+	p := &probe{view: hw.View{Log: &log}}
+	expect(t, p.model(), `"entries":[[null,3]],"snapshot":[null,2]`, start)
+}
+
 func (p *probe) Assignment() hw.Assignment { return hw.Assignment{Epoch: 2} }
 
 func TestOnlyTheClaimShowsTheAssignment(t *testing.T) {

@@ -32,6 +32,8 @@ type Log struct {
 	// Snapshot stands for the entries before Entries.
 	Snapshot Snapshot `json:"-"`
 	Entries  []Entry  `json:"-"`
+	// WithoutEpochs says that the entries and the snapshot have no epochs, so they are compared by their values.
+	WithoutEpochs bool `json:"-"`
 	// Committed is the number of committed entries, including the snapshot's.
 	Committed uint64 `json:"committed"`
 	// Applied is for the claim [AppliedValues].
@@ -65,9 +67,9 @@ type Applied struct {
 // wireLog adds the fields that the protocol has as arrays.
 type wireLog struct {
 	Log
-	Entries  [][2]any  `json:"entries"`
-	Snapshot [2]uint64 `json:"snapshot,omitzero"`
-	Applied  []any     `json:"applied,omitempty"`
+	Entries  [][2]any `json:"entries"`
+	Snapshot []any    `json:"snapshot,omitempty"`
+	Applied  []any    `json:"applied,omitempty"`
 }
 
 func (l *Log) wire() *wireLog {
@@ -75,9 +77,17 @@ func (l *Log) wire() *wireLog {
 		return nil
 	}
 	w := &wireLog{Log: *l, Entries: make([][2]any, len(l.Entries))}
-	w.Snapshot = [2]uint64{l.Snapshot.Epoch, l.Snapshot.Entries}
+	epoch := func(epoch uint64) any {
+		if l.WithoutEpochs {
+			return nil
+		}
+		return epoch
+	}
+	if l.Snapshot != (Snapshot{}) {
+		w.Snapshot = []any{epoch(l.Snapshot.Epoch), l.Snapshot.Entries}
+	}
 	for i, entry := range l.Entries {
-		w.Entries[i] = [2]any{entry.Epoch, entry.Value.orNull()}
+		w.Entries[i] = [2]any{epoch(entry.Epoch), entry.Value.orNull()}
 	}
 	if l.Applied != nil {
 		w.Applied = []any{l.Applied.Entries, orEmpty(l.Applied.Values)}

@@ -2,6 +2,7 @@
 //!
 //! A fix changes which operations are possible, so the saved run alone shows little. `search` looks further.
 
+mod defaults;
 mod folder;
 mod output;
 mod search;
@@ -15,6 +16,7 @@ use crate::lab::options::InvariantOptions;
 use crate::lab::rules::{RuleOptions, Rules};
 use crate::lab::{Exit, Failed, Lab};
 use crate::report::Finding;
+use defaults::AtDefaults;
 use highwater_base::input;
 use highwater_base::text::{published, shell_quoted, typed};
 use highwater_engine::live::Hunt;
@@ -28,7 +30,7 @@ use highwater_registry::any::{AnyModel, AnyOperation};
 use highwater_registry::similar::SimilarRuns;
 use highwater_render::Picture;
 use highwater_types::{PropertyId, Selection};
-use search::{Effort, SearchResult};
+use search::{Effort, OpenBug, SearchResult};
 use std::path::{Path, PathBuf};
 
 /// Number of similar runs that are searched for a liveness property.
@@ -50,6 +52,10 @@ pub(crate) struct Regression {
     searched: u64,
     /// Whether time ran out for further runs.
     is_cut_short: bool,
+    /// The default number of nodes, if the finding has another, and the number of similar runs that had the default.
+    at_defaults: Option<(u64, u64)>,
+    /// Another finding that still fails, and whose bug a similar run has shown.
+    other_bug: Option<String>,
     outcome: Outcome,
 }
 
@@ -60,6 +66,7 @@ pub(crate) struct Pending<'l> {
     /// The finding under the rules of the test, and under those of its file.
     file: AnyScenario,
     as_saved: Option<AnyScenario>,
+    at_defaults: Option<AtDefaults>,
     expected: Expectation,
     /// The property that it has violated, and the checked ones.
     property: PropertyId,
@@ -136,12 +143,14 @@ impl Regression {
             ),
             Some(expected @ Expectation::Violated { property, .. }) => {
                 let as_saved = AnyScenario::parse(&registered.model, path, text.as_bytes()).ok();
+                let at_defaults = AtDefaults::of(lab, (path, &text), options, file);
                 let (path, file) = (path.to_owned(), file.clone());
                 pending = Some(Pending {
                     registered,
                     path,
                     file,
                     as_saved,
+                    at_defaults,
                     expected,
                     property,
                     selection,
@@ -154,7 +163,26 @@ impl Regression {
             }
         };
         let options = options.typed();
-        Ok((Self { picture, options, runs, searched: 0, is_cut_short: false, outcome }, pending))
+        let test = Self {
+            picture,
+            options,
+            runs,
+            searched: 0,
+            is_cut_short: false,
+            at_defaults: None,
+            other_bug: None,
+            outcome,
+        };
+        Ok((test, pending))
+    }
+
+    /// The ways in which its saved run fails.
+    fn open_bugs(&self) -> impl Iterator<Item = OpenBug> {
+        self.picture.violations.iter().map(|it| OpenBug {
+            file: self.picture.file.clone(),
+            invariant: it.invariant.clone(),
+            kind: it.kind.clone(),
+        })
     }
 
     /// The test after its similar runs.
@@ -165,14 +193,20 @@ impl Regression {
             Some(run) => save_moved(run, file.found, path)?,
             None if let Some(gap) = self.unjudged_check(pending) => Outcome::unjudged(gap),
             None if result.is_conclusive => Outcome::Passed,
+            None if effort.share == Some(0) => Outcome::Undecided(
+                Cause::Unfinished
+                    .gap("its run no longer fits the code")
+                    .closed_by("omit --similar 0, so that other runs are tried"),
+            ),
             None if result.is_cut_short => Outcome::Undecided(
                 Cause::Unfinished
                     .gap("its run no longer fits the code, and time ran out for others"),
             ),
             None => Outcome::Outdated(renewal(as_saved.as_ref().unwrap_or(file), *property, path)),
         };
-        let SearchResult { similar: runs, searched, is_cut_short, .. } = result;
-        Ok(Self { runs, searched, is_cut_short, outcome, ..self })
+        let SearchResult { similar: runs, searched, is_cut_short, other_bug, .. } = result;
+        let at_defaults = pending.at_defaults.as_ref().map(|it| (it.nodes, result.at_defaults));
+        Ok(Self { runs, searched, is_cut_short, at_defaults, other_bug, outcome, ..self })
     }
 
     /// The gap of the liveness test that has found the bug, if that test says nothing any longer.

@@ -271,7 +271,7 @@ fn wording(calls: &Calls) -> Vec<(Call, &'static str)> {
     let or = |call: Option<Text>, field| call.map_or(field, |it| it.0);
     let except =
         |name| lasting(or(calls.except, r#""except": {"NAME": reason}"#).replace("NAME", name));
-    let [option_values, reliable_controller] = of_library(calls);
+    let [option_values, reliable_controller, without_epochs] = of_library(calls);
     vec![
         (Call::WITHOUT_READS, r#"add the claim "without-reads""#),
         (Call::SERVING_UNDER_LOAD, r#""serving-under-load""#),
@@ -301,6 +301,10 @@ fn wording(calls: &Calls) -> Vec<(Call, &'static str)> {
         (Call::EXCEPT_BROKEN_LINKS, except("broken-links")),
         (Call::EXCEPT_DEAF_LEADERS, except("deaf-leaders")),
         (Call::EXCEPT_HUNG_DISKS, except("hung-disks")),
+        (Call::EXCEPT_AGREEMENT_AT_REST, except("agreement-at-rest")),
+        (Call::EXCEPT_LATE_EFFECTS, except("late-effects")),
+        (Call::WITHOUT_EPOCHS, without_epochs),
+        (Call::WITH_QUORUM, "`quorum` in its log"),
         (Call::EXCEPT_LOADS, except("loads")),
         (Call::RELIABLE_CONTROLLER, reliable_controller),
         (Call::LONGEST_TIMEOUT, "longest_timeout"),
@@ -309,13 +313,17 @@ fn wording(calls: &Calls) -> Vec<(Call, &'static str)> {
     ]
 }
 
-/// How the program's library declares the values of an option, if that is known, and a reliable controller. Our
-/// libraries cannot say that in `calls`, because earlier releases would refuse the fields. So another of their calls
+/// How the program's library declares the values of an option, if that is known, a reliable controller, and
+/// entries without epochs. Our libraries cannot say that in `calls`, because earlier releases would refuse the fields. So another of their calls
 /// tells them apart.
-fn of_library(calls: &Calls) -> [&'static str; 2] {
+fn of_library(calls: &Calls) -> [&'static str; 3] {
     match calls.recovering.map(|it| it.0) {
-        Some("Node.is_recovering") => ["Option(..., values=[...])", r#"faults="-controller""#],
-        Some("View.Recovering") => ["Number{...}.Values(...)", r#"Faults: "-controller""#],
-        _ => ["", r#""faults": "-controller""#],
+        Some("Node.is_recovering") => {
+            ["Option(..., values=[...])", r#"faults="-controller""#, "give `None` for each"]
+        }
+        Some("View.Recovering") => {
+            ["Number{...}.Values(...)", r#"Faults: "-controller""#, "set `Log.WithoutEpochs`"]
+        }
+        _ => ["", r#""faults": "-controller""#, "give `null` for each"],
     }
 }

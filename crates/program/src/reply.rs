@@ -250,14 +250,14 @@ pub(crate) struct Log {
 #[serde(deny_unknown_fields)]
 struct LogFields {
     epoch: u32,
-    entries: Vec<(u32, Option<ValueNumber>)>,
+    entries: Vec<(Option<u32>, Option<ValueNumber>)>,
     committed: usize,
     #[serde(default)]
     leads: bool,
     isr: Option<Replicas>,
     min_insync: Option<usize>,
     quorum: Option<usize>,
-    snapshot: Option<(u32, u16)>,
+    snapshot: Option<(Option<u32>, u16)>,
     applied: Option<(usize, Vec<ValueNumber>)>,
     voters: Option<Replicas>,
     outgoing_voters: Option<Replicas>,
@@ -268,16 +268,26 @@ impl TryFrom<LogFields> for Log {
     type Error = &'static str;
 
     fn try_from(it: LogFields) -> Result<Self, Self::Error> {
-        let entries = it.entries.iter().map(|&(epoch, value)| (epoch, value.map(|it| it.0)));
-        let log = LogView::new(it.epoch, entries, it.committed).leading(it.leads);
+        let snapshot = it.snapshot.filter(|&(_, entries)| entries > 0);
+        let epochs = || snapshot.iter().map(|it| it.0).chain(it.entries.iter().map(|it| it.0));
+        let values_of_entries = it.entries.iter().map(|&(_, value)| value.map(|it| it.0));
+        let log = if epochs().all(|it| it.is_some()) {
+            let entries = it.entries.iter().filter_map(|it| it.0).zip(values_of_entries);
+            LogView::new(it.epoch, entries, it.committed)
+        } else if epochs().all(|it| it.is_none()) {
+            LogView::without_epochs(it.epoch, values_of_entries, it.committed)
+        } else {
+            return Err("give an epoch to all entries and the snapshot, or to none of them");
+        };
+        let log = log.leading(it.leads);
         let mut log = match (it.isr, it.min_insync, it.quorum) {
             (None, None, None) => log,
             (Some(isr), Some(minimum), None) => log.with_isr(isr.0, minimum),
             (None, None, Some(quorum)) => log.with_quorum(quorum),
             _ => return Err("give isr and min_insync together, or quorum alone"),
         };
-        if let Some((epoch, entries)) = it.snapshot {
-            log = log.after_snapshot(epoch, entries.into());
+        if let Some((epoch, entries)) = snapshot {
+            log = log.after_snapshot(epoch.unwrap_or(0), entries.into());
         }
         if let Some((entries, applied)) = it.applied {
             log = log.with_applied(entries, values(&applied));

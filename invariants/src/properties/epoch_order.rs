@@ -115,6 +115,9 @@ impl Invariant for EpochOrder {
         view: &V,
         tested: &mut u64,
     ) -> Result<(), Finding> {
+        if !view.has_entry_epochs() {
+            return Ok(());
+        }
         for node in ledger.changed().iter() {
             let log = view.log(node);
             if let Some(from) = ledger.replica(node).log_change().first_changed() {

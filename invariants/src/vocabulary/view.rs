@@ -118,6 +118,12 @@ pub trait View {
         if Self::IS_DISTRIBUTED { Sight::Nodes } else { Sight::Whole }
     }
 
+    /// Whether an entry has the epoch in which it was written.
+    #[inline]
+    fn has_entry_epochs(&self) -> bool {
+        true
+    }
+
     /// Whether `node` keeps a log, unlike a proxy or a witness.
     #[doc(hidden)]
     #[inline]

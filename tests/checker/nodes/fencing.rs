@@ -56,11 +56,11 @@ impl Fickle {
         match dice.below(64) {
             0..12 => self.enter(next(self.numbers[0])),
             12 => self.enter(self.numbers[0].and_then(|it| it.checked_sub(1))),
-            13..21 => {
+            13..21 | 40..52 => {
                 let broker = 1 + dice.below(2) as usize;
                 self.numbers[broker] = next(self.numbers[broker]);
             }
-            21 => self.numbers[1 + dice.below(2) as usize] = None,
+            21 | 34..40 => self.numbers[1 + dice.below(2) as usize] = None,
             22 => self.named = self.named.map(|it| (it.0, None, it.2)),
             23 => self.named = self.named.map(|it| (it.0, it.1, 3 - it.2)),
             24 => self.named = self.named.map(|it| (it.0 + 1, it.1, it.2)),
@@ -162,17 +162,27 @@ impl Naive {
         };
         let (before, after) = (before.map(visible), visible(after));
         if let Some((before, (leader_epoch, numbers))) = before.clone().zip(letter) {
-            let mut pairs = numbers
-                .into_iter()
-                .zip(before.numbers)
-                .chain([(leader_epoch, Some(before.leader_epoch))]);
-            let is_stale = pairs.any(|(own, known)| own.is_some() && own < known);
-            let mut allowed = before;
+            let is_stale = |known: Numbers| {
+                let mut pairs = numbers
+                    .into_iter()
+                    .zip(known)
+                    .chain([(leader_epoch, Some(before.leader_epoch))]);
+                pairs.any(|(own, known)| own.is_some() && own < known)
+            };
+            let mut highest = before.numbers;
+            let mut allowed = before.clone();
+            for broker in [1, 2] {
+                let earlier =
+                    self.shown.iter().filter(|it| it.is_controller && before.is_controller);
+                highest[broker] =
+                    earlier.map(|it| it.numbers[broker]).fold(highest[broker], Option::max);
+                allowed.numbers[broker] = allowed.numbers[broker].max(after.numbers[broker]);
+            }
             if allowed.is_controller {
                 allowed.numbers[0] = allowed.numbers[0].max(after.numbers[0]);
             }
-            if is_stale && after != allowed {
-                return Some("no effect");
+            if is_stale(highest) && after != allowed {
+                return Some(if is_stale(before.numbers) { "no effect" } else { "no forgetting" });
             }
         }
         let epoch = after.numbers[0];
@@ -224,7 +234,7 @@ fn draw(cluster: &Cluster<Fickle>, dice: &mut Dice) -> (Step, Option<Letter>) {
 #[test]
 fn the_first_violation_is_that_of_a_naive_check() {
     let mut kinds = BTreeMap::new();
-    for seed in seeds(sized(3000, 200_000)) {
+    for seed in seeds(sized(6000, 200_000)) {
         let mut dice = Dice::new(seed, 0);
         let model = model(seed as u32, dice.chance(1, 8));
         let (model, checked) = match dice.below(8) {
@@ -259,6 +269,7 @@ fn the_first_violation_is_that_of_a_naive_check() {
         ("no effect", "stale-broker-epoch-obeyed"),
         ("no effect", "stale-controller-epoch-obeyed"),
         ("no effect", "stale-epoch-obeyed"),
+        ("no forgetting", "stale-broker-epoch-obeyed"),
         ("one assignment", "controller-epoch-names-two-assignments"),
     ];
     assert!(kinds.keys().eq(&expected) && kinds.values().all(|&it| it >= 20), "{kinds:?}");

@@ -1,10 +1,13 @@
 //! The simulator of nodes and its checks. `own_models/nodes` has the tests that need the examples.
 
+mod at_rest;
 mod checks;
 mod clocks;
 mod contract;
 mod disks;
 mod fencing;
+mod followers;
+mod late_effects;
 mod levels;
 mod progress;
 mod recovery;

@@ -22,7 +22,8 @@ class Log:
 
     Attributes:
         epoch: The latest epoch (term, view, ballot) that the node knows of.
-        entries: For each entry a pair: its epoch, and its client's value or None.
+        entries: For each entry a pair: its epoch, and its client's value or None. If your
+            entries have no epochs, give None for each, and for that of a snapshot.
         committed: The number of entries known to be committed, including those in a snapshot.
         leads: Whether the node acts as the leader of `epoch`.
         isr: The replicas that a leader waits for, itself included. It needs `min_insync`.
@@ -37,13 +38,13 @@ class Log:
     """
 
     epoch: int
-    entries: Sequence[tuple[int, int | None]]
+    entries: Sequence[tuple[int | None, int | None]]
     committed: int
     leads: bool = False
     isr: Iterable[int] | None = None
     min_insync: int | None = None
     quorum: int | None = None
-    snapshot: tuple[int, int] | None = None
+    snapshot: tuple[int | None, int] | None = None
     applied: tuple[int, Sequence[int]] | None = None
     voters: Iterable[int] | None = None
     outgoing_voters: Iterable[int] | None = None

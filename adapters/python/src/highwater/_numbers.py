@@ -113,7 +113,8 @@ def numbers_of_log(log: dict[str, Any]) -> Iterator[Number]:
     for entry in suspects:
         yield "an item of `Log.entries`", entry, ENTRY
         epoch, value = entry
-        yield "an epoch in `Log.entries`", epoch, EPOCH
+        if epoch is not None:
+            yield "an epoch in `Log.entries`", epoch, EPOCH
         if value is not None:
             yield "a value in `Log.entries`", value, VALUE_OR_NONE
     yield "`Log.leads`", log.get("leads", False), FLAG
@@ -130,7 +131,8 @@ def numbers_of_log(log: dict[str, Any]) -> Iterator[Number]:
             yield f"a member of `Log.{name}`", member, REPLICA
     if "snapshot" in log:
         yield "`Log.snapshot`", log["snapshot"], SNAPSHOT_PAIR
-        yield "the epoch of `Log.snapshot`", log["snapshot"][0], EPOCH
+        if log["snapshot"][0] is not None:
+            yield "the epoch of `Log.snapshot`", log["snapshot"][0], EPOCH
         yield "the length of `Log.snapshot`", log["snapshot"][1], SNAPSHOT
     if "applied" in log:
         yield "`Log.applied`", log["applied"], APPLIED_PAIR
@@ -166,7 +168,7 @@ def are_plain(entries: list[Any]) -> bool:
     value_max = VALUE.most
     try:
         for epoch, value in entries:
-            if type(epoch) is not int or not 0 <= epoch <= epoch_max:
+            if epoch is not None and (type(epoch) is not int or not 0 <= epoch <= epoch_max):
                 return False
             if value is not None and (type(value) is not int or not 0 < value <= value_max):
                 return False

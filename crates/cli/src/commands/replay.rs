@@ -5,7 +5,7 @@ mod step;
 
 use crate::lab::any::{AnyRegistration, AnyScenario};
 use crate::lab::help::OUTPUT;
-use crate::lab::options::InvariantOptions;
+use crate::lab::options::{InvariantOptions, thread_pool};
 use crate::lab::output::{print, width};
 use crate::lab::pages::{Pages, free_name};
 use crate::lab::rules::{RuleOptions, Rules};
@@ -13,15 +13,13 @@ use crate::lab::{Exit, Failed, Lab};
 use crate::regression::{SimilarOption, scenarios_in};
 use crate::report::next_steps;
 use clap::Args;
-use highwater_base::input;
 use highwater_base::page::PAGE;
 use highwater_base::parallel::lock;
-use highwater_base::stop;
 use highwater_base::text::{shell_quoted, typed};
+use highwater_base::{input, stop};
 use highwater_engine::scenario::{Expectation, text_in};
 use highwater_engine::watch::rescuing;
-use highwater_render::with_story;
-use highwater_render::{Picture, trace_json, trace_text};
+use highwater_render::{Picture, trace_json, trace_text, with_story};
 use highwater_trace::RECORDED_TRACE;
 use serde::Serialize;
 use serde_json::value::RawValue;
@@ -59,6 +57,10 @@ pub(crate) struct Replay {
 
     #[command(flatten)]
     similar: SimilarOption,
+
+    /// Number of threads for similar runs [default: all cores]
+    #[arg(long, value_name = "N", requires = "regression", value_parser = clap::value_parser!(u16).range(1..=1024))]
+    threads: Option<u16>,
 
     #[command(flatten)]
     rules: RuleOptions,
@@ -132,7 +134,7 @@ impl Replay {
     pub(crate) fn run(&self, lab: &Lab) -> Result<Exit, Failed> {
         let files = self.files(lab)?;
         if self.regression {
-            return self.test(lab, &files);
+            return thread_pool(self.threads)?.install(|| self.test(lab, &files));
         }
         let exit = Mutex::new(Exit::Clean);
         let and = |other| {

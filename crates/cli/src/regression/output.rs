@@ -5,8 +5,7 @@ use crate::lab::Exit;
 use crate::report::add_why_undecided;
 use highwater_base::text::{counted, printable};
 use highwater_engine::run::Phase;
-use highwater_render::Picture;
-use highwater_render::with_story;
+use highwater_render::{Picture, with_story};
 use serde_json::{Value, json};
 
 /// The numbers of a run's refused operations, and of all.
@@ -55,8 +54,29 @@ impl Regression {
             ),
             (Outcome::Passed, (refused, all)) => {
                 let mut text = format!("{title} is clean in this run");
-                if self.runs > 0 {
-                    text += &format!(", and in {}", counted(self.runs, "similar one"));
+                let similar = counted(self.runs, "similar one");
+                if let Some(other) = &self.other_bug {
+                    text += &format!(
+                        ", and {similar} show no bug of its own\n  some fail as {} does, so they count for that test until it passes",
+                        printable(other)
+                    );
+                } else if self.runs > 0 {
+                    text += &format!(", and in {similar}");
+                }
+                match self.at_defaults {
+                    Some((nodes, 0)) => {
+                        text += &format!(
+                            "\n  NOT TRIED with the default of {}; raise --similar",
+                            counted(nodes, "node")
+                        )
+                    }
+                    Some((nodes, runs)) => {
+                        text += &format!(
+                            "\n  {runs} of them had the default of {}, unlike the finding",
+                            counted(nodes, "node")
+                        )
+                    }
+                    None => {}
                 }
                 if refused > 0 {
                     text += &format!(
@@ -68,8 +88,9 @@ impl Regression {
                 }
                 if self.searched > 0 {
                     text += &format!(
-                        "\n  a new search of {} is clean too",
-                        counted(self.searched, "sequence")
+                        "\n  a new search of {} {}",
+                        counted(self.searched, "sequence"),
+                        if self.other_bug.is_some() { "shows none either" } else { "is clean too" }
                     );
                 }
                 text
@@ -121,6 +142,7 @@ impl Regression {
             "similar_runs": self.runs,
             "searched_runs": self.searched,
             "moved_to": moved_to,
+            "other_bug": self.other_bug,
             "not_judged": self.not_judged(),
         });
         add_why_undecided(&mut json, &self.result());

@@ -14,8 +14,8 @@ const SHARED: u64 = 400;
 
 #[derive(Args, Clone, Copy, Debug)]
 pub(crate) struct SimilarOption {
-    /// Let the regression tests share N similar runs [default: 400 for a program, or else 1000 for each test]
-    #[arg(long, value_name = "N", requires = "regression", value_parser = clap::value_parser!(u64).range(1..=1_000_000_000))]
+    /// Let the regression tests share N similar runs; 0 replays only the saved ones [default: 400 for a program, or else 1000 for each test]
+    #[arg(long, value_name = "N", requires = "regression", value_parser = clap::value_parser!(u64).range(0..=1_000_000_000))]
     pub similar: Option<u64>,
 }
 
@@ -46,7 +46,7 @@ impl Suite<'_> {
     /// Runs the tests, until `on_result` returns an error.
     pub(crate) fn run(&self, on_result: &mut OnResult<'_>) -> Result<(), Failed> {
         let started = Instant::now();
-        let mut open = Vec::new();
+        let (mut open, mut open_bugs) = (Vec::new(), Vec::new());
         for (index, file) in self.files.iter().enumerate().take_while(|_| (self.proceed)()) {
             let result = (self.replay)(self.lab, file).map(|(test, pending)| {
                 let word = match test.exit() {
@@ -55,6 +55,7 @@ impl Suite<'_> {
                     _ => "is clean",
                 };
                 (self.say)(&format!("saved run {word}: {}", printable(test.file())));
+                open_bugs.extend(test.open_bugs());
                 open.extend(pending.map(|pending| (index, test.clone(), pending)));
                 test
             });
@@ -75,19 +76,26 @@ impl Suite<'_> {
                     "searching {sequences} new sequences, because its run no longer fits: {file}"
                 ));
             };
-            let effort = Effort { share, is_in_time: &is_in_time, on_run: &on_run, on_long_search };
+            let effort = Effort {
+                share,
+                open_bugs: &open_bugs,
+                is_in_time: &is_in_time,
+                on_run: &on_run,
+                on_long_search,
+            };
             on_result(index, test.finished(&pending, &effort))?;
         }
         Ok(())
     }
 
-    /// The part of the budget that each test gets, if it shares that. Each gets at least one run.
+    /// The part of the budget that each test gets, if it shares that. Each gets at least one run, unless the user wants none.
     fn shares(&self, tests: &[&Pending<'_>]) -> Vec<Option<u64>> {
         let is_sharing = tests.iter().map(|it| self.similar.is_some() || it.is_of_program());
         let is_sharing: Vec<_> = is_sharing.collect();
         let sharers = is_sharing.iter().filter(|&&it| it).count() as u64;
-        let budget = self.similar.unwrap_or(SHARED).max(sharers);
-        if sharers > 0 {
+        let budget =
+            if self.similar == Some(0) { 0 } else { self.similar.unwrap_or(SHARED).max(sharers) };
+        if sharers > 0 && budget > 0 {
             let (runs, tests) = (counted(budget, "similar run"), counted(sharers, "test"));
             (self.say)(&format!("trying {runs} for {tests}; --similar sets their number"));
         }

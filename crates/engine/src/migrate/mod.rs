@@ -14,6 +14,7 @@ use serde_json::Value;
 const ISR_DISTRIBUTED: &str = "isr:distributed";
 const REVISION: &str = "revision";
 const RECOVERY_REVISION: &str = "recovery_revision";
+const CHECKS_REVISION: &str = "checks_revision";
 
 /// The rules that `isr:distributed` has gained, each after its revision. A file lists only the rules that are off, so
 /// a new rule that changes the protocol needs a new last row and revision.
@@ -35,7 +36,7 @@ pub const ISR_DISTRIBUTED_REVISION: u8 = LATER_RULES[LATER_RULES.len() - 1].0;
 fn earlier_value(today: &Today, parameter: &str) -> Option<Value> {
     match parameter {
         REVISION if today.has_revisions() => Some(0.into()),
-        RECOVERY_REVISION => Some(1.into()),
+        RECOVERY_REVISION | CHECKS_REVISION => Some(1.into()),
         "further_epochs" | "counts_restarts" => Some(false.into()),
         _ => None,
     }

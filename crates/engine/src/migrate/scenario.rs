@@ -1,6 +1,6 @@
 //! Migrates a scenario. A saved one keeps the behaviour of its release, and a handwritten one gets the latest.
 
-use super::{ISR_DISTRIBUTED_REVISION, RECOVERY_REVISION, REVISION, Today};
+use super::{CHECKS_REVISION, ISR_DISTRIBUTED_REVISION, RECOVERY_REVISION, REVISION, Today};
 use crate::model::Scope;
 use crate::run::Phase;
 use crate::scenario::{FORMAT, Path};
@@ -94,6 +94,8 @@ fn add_later_parameters(given: &mut Object, today: &Today, expected: &Value, is_
             RECOVERY_REVISION => {
                 expected["phase"] == Phase::Recovery.name() && (is_saved || is_found)
             }
+            // A file that expects nothing has no result to keep.
+            CHECKS_REVISION => !expected.is_null() && (is_saved || is_found),
             _ => is_saved,
         };
         if is_earlier {

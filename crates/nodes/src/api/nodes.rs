@@ -362,6 +362,8 @@ impl<N: Node> Nodes<N> {
     /// * `broken-links`, `deaf-leaders`, `hung-disks`: the model does not survive these
     ///   [gray failures](Nodes::surviving_gray_failures). Deaf leaders are a kind of broken links.
     /// * `loads`: progress is claimed only for a client that sends one request at a time.
+    /// * `agreement-at-rest`: only a further write commits a leader's weak writes, or spreads a change of the voters.
+    /// * `late-effects`: a stale message may change what its receiver does when a timer fires.
     ///
     /// # Panics
     /// If there is no such invariant.

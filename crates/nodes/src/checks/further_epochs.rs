@@ -42,7 +42,9 @@ impl Pending {
         let sighting = world.sighting(spec, (step, effects), leader_epoch.is_some())?;
         let stale = match *step {
             Step::Deliver { from, .. }
-                if sighting.is_stale() || leader_epoch.is_some() && !sighting.is_plain() =>
+                if sighting.is_stale()
+                    || sighting.may_be_stale()
+                    || leader_epoch.is_some() && !sighting.is_plain() =>
             {
                 Some((from, leader_epoch, logs.receiver(node.into())))
             }
@@ -68,7 +70,10 @@ impl FurtherEpochs {
     ) -> Option<Evidence> {
         let obeyed = stale.and_then(|(from, leader_epoch, before)| {
             let receiver = [before, logs.receiver((*node).into())];
-            sighting
+            let recalled = self.decisions.recall(sighting);
+            recalled
+                .as_ref()
+                .unwrap_or(sighting)
                 .obeyed((*node).into(), &Delivery { source: from.into(), leader_epoch, receiver })
         });
         obeyed.or_else(|| self.check_epoch(*node, sighting))
@@ -85,10 +90,11 @@ impl FurtherEpochs {
     /// A digest for the fingerprint, under the current symmetry renaming.
     pub(super) fn digest(&self) -> u128 {
         let id = |node: NodeId| Id::new(node.index());
-        let (latest, named) = self.decisions.memory();
+        let (latest, named, lost) = self.decisions.memory();
         let each = named.iter().map(|&(number, Decision(epoch, leader, isr))| {
             digest(&(number, epoch, leader.map(id), isr.iter().map(id).collect::<Set<Id>>()))
         });
-        each.fold(digest(&latest), u128::wrapping_add)
+        let lost = lost.each_broker().map(|(broker, epoch)| digest(&(id(broker), epoch)));
+        each.chain(lost).fold(digest(&latest), u128::wrapping_add)
     }
 }

@@ -11,6 +11,13 @@ use highwater_invariants::{Evidence, Fact};
 const ANY_EPOCH: &str = "If the controller may act on this message in any epoch, as on a registration, give the message \
     no epoch.";
 
+const OUT_OF_ORDER: &str = "If your protocol acknowledges writes out of order, beyond a gap in its log: that is not supported.";
+
+/// No gap can precede the first entry.
+fn is_beyond_first_offset(fact: &(&str, Fact)) -> bool {
+    matches!(*fact, ("offset", Fact::Offset(offset)) if offset.entries() > 1)
+}
+
 /// The sentence for a finding in which the controller has failed, if the model has not asked for that.
 pub(crate) fn on_controller(spec: Spec<'_>) -> Option<String> {
     spec.claims.fails_controller_by_default().then(|| {
@@ -43,8 +50,34 @@ pub(crate) fn hint(spec: Spec<'_>, evidence: &Evidence) -> Option<String> {
         STORM => "If so many are correct, declare `.with_recovery_budget(steps, messages)`.".into(),
         kind if kind == "epoch-decreased-in-log" || differ_only_in_epoch => format!(
             "If a new leader stores entries under its own epoch, as in Paxos, declare `{}`; entries are then compared \
-             by their values.",
-            spec.spelled(Call::EXCEPT_EPOCH_ORDER)
+             by their values. If your entries have no epochs, {}.",
+            spec.spelled(Call::EXCEPT_EPOCH_ORDER),
+            spec.spelled(Call::WITHOUT_EPOCHS)
+        ),
+        "epoch-and-offset-name-two-entries" => {
+            format!("If your entries have no epochs, {}.", spec.spelled(Call::WITHOUT_EPOCHS))
+        }
+        "accepted-without-isr-member"
+        | "accepted-without-quorum"
+        | "accepted-above-hw"
+        | "acked-not-in-history"
+            if evidence.facts().iter().any(is_beyond_first_offset) =>
+        {
+            OUT_OF_ORDER.into()
+        }
+        "committed-without-quorum" => {
+            format!(
+                "If fewer copies suffice, let the leader show that by {}.",
+                spec.spelled(Call::WITH_QUORUM)
+            )
+        }
+        "answered-write-never-committed" | "voters-stay-different" => format!(
+            "If your protocol needs a further write for that, declare `{}`.",
+            spec.spelled(Call::EXCEPT_AGREEMENT_AT_REST)
+        ),
+        "stale-message-acts-later" => format!(
+            "If your protocol may use a stale message in this way, declare `{}`.",
+            spec.spelled(Call::EXCEPT_LATE_EFFECTS)
         ),
         "applied-hw-decreased"
             if spec.controller.is_some() && spec.claims.checks(Part::FollowerHw) =>

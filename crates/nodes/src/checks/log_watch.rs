@@ -5,6 +5,7 @@ use crate::checks::common::COMMON;
 use crate::checks::electable::Electable;
 use crate::checks::further_epochs::{FurtherEpochs, Pending};
 use crate::checks::goals::Goals;
+use crate::checks::late_effects::LateEffect;
 use crate::checks::logs::Logs;
 use crate::checks::own::{
     APPLIED_STATE, ELECTABLE, LEADER_BEFORE_COMMIT, LEADER_WRITES, WEAK_READS,
@@ -35,6 +36,8 @@ pub(super) struct LogWatch {
     checker: Checker,
     /// Whether `leader-before-commit` is checked and nothing is committed yet.
     awaits_commit: bool,
+    /// [`Claims::has_latest_checks`](crate::claims::Claims::has_latest_checks).
+    has_latest_checks: bool,
     /// Number of committed entries that [`LogWatch::take_commit`] has passed.
     reported: usize,
     /// Whether `applied-state` is checked and holds so far.
@@ -58,7 +61,7 @@ pub(super) struct LogWatch {
     pub unlogged: Unlogged,
 }
 
-clone_in_place!(LogWatch: copied { kinds_with_epochs } cloned { logs, checker, awaits_commit, reported, checks_applied, applying,
+clone_in_place!(LogWatch: copied { kinds_with_epochs } cloned { logs, checker, awaits_commit, has_latest_checks, reported, checks_applied, applying,
     electable, further_epochs, weak, of_weak, compared, has_reconfigured, unlogged });
 
 impl LogWatch {
@@ -74,6 +77,7 @@ impl LogWatch {
             checker: Checker::new(COMMON.for_checker(selection), &logs).keeping_ledger(),
             logs,
             awaits_commit: selection.contains(LEADER_BEFORE_COMMIT),
+            has_latest_checks: spec.claims.has_latest_checks(),
             reported: 0,
             checks_applied: selection.contains(APPLIED_STATE),
             applying: Set::new(),
@@ -169,6 +173,7 @@ impl LogWatch {
         let from = logs.high_watermark();
         let revision = logs.revision();
         logs.has_voters |= log.members().is_some();
+        logs.lacks_epochs |= log.lacks_epochs();
         logs.update(node, log, is_up);
         if logs.has_voters && logs.revision() != revision {
             logs.note_voters(node, members, from);
@@ -324,14 +329,21 @@ impl LogWatch {
             }
             _ => {}
         }
-        let mut pending = None;
-        if spec.claims.fencing.is_some() {
-            pending = Pending::of(spec, world, (step, effects), stale, &self.logs);
-        }
+        let pending = match spec.claims.fencing {
+            Some(_) => Pending::of(spec, world, (step, effects), stale, &self.logs),
+            None => None,
+        };
+        let committed = self.logs.high_watermark();
         if world.simulation.is_some() {
             Id::all(spec.nodes).for_each(|id| self.read_view(spec, world, id, findings));
         } else if let Some(id) = id {
             self.read_view(spec, world, id, findings);
+        }
+        if self.logs.high_watermark() > committed
+            && self.has_latest_checks
+            && let Some(commits) = self.logs.commits_of_follower(committed)
+        {
+            self.check_seen(commits, findings);
         }
         if let Some(electable) = &mut self.electable {
             electable.note(world, step, effects, &self.logs);
@@ -344,6 +356,9 @@ impl LogWatch {
         }
         if let Some(pending) = &pending {
             self.check_further_epochs(pending, goals, findings);
+        }
+        if let Some(effect) = LateEffect::of(spec, world, effects) {
+            self.checker.report(PropertyId::StaleEpochRejection, effect.evidence(), findings);
         }
         for (id, request, answer) in &effects.answers {
             self.logs.serving = (*id != Id::CONTROLLER).then(|| NodeId::from(*id));
@@ -499,8 +514,12 @@ impl LogWatch {
         let with_old_hw = self.logs.commits.excuses.with_old_hw();
         let with_old_hw = renaming.map_or(with_old_hw, |it| it.set(with_old_hw));
         let epoch = self.logs.epoch.map_or(0, |epoch| u64::from(epoch.0) + 1);
+        let quorum = if self.has_latest_checks { self.logs.quorum.code() } else { 0 };
         words.word(
-            epoch << 17 | u64::from(self.has_reconfigured) << 16 | u64::from(with_old_hw.bits()),
+            quorum << 56
+                | epoch << 17
+                | u64::from(self.has_reconfigured) << 16
+                | u64::from(with_old_hw.bits()),
         );
         words.word((commits.lost().len() as u64) << 32 | self.reported as u64);
         let lost = commits.lost().map(|(node, offset, entry)| {

@@ -6,7 +6,7 @@ use crate::{Assignment, Id, LogView, Request};
 use highwater_invariants::distributed::{Commits, Receiver, Seen, Tracking, Voters};
 use highwater_invariants::vocabulary::commit::Demand;
 use highwater_invariants::{
-    Belief, Entry, LeaderEpoch, NodeId, NodeSet, Offset, Stamped, View, clone_in_place,
+    Belief, Entry, LeaderEpoch, MAX_NODES, NodeId, NodeSet, Offset, Stamped, View, clone_in_place,
 };
 
 /// The partition, put together from what each replica knows.
@@ -29,6 +29,11 @@ pub(super) struct Logs {
     pub serving: Option<NodeId>,
     /// Whether views give voters. Commits are then checked for a quorum, and acknowledgements only for their commit.
     pub has_voters: bool,
+    /// Whether a view has said that its entries have no epochs.
+    pub lacks_epochs: bool,
+    pub quorum: LeadersQuorum,
+    /// Whether the HW has last been raised by a node that led neither before nor after its step.
+    is_raised_by_follower: bool,
     /// The replicas that need not get the committed entries in recovery, even if they are members.
     pub exempt: NodeSet,
     /// The number of committed entries that all other replicas must get in recovery.
@@ -37,7 +42,27 @@ pub(super) struct Logs {
 }
 
 clone_in_place!(Logs:
-    plain { alive, has_truncated, epoch, leader, assignment, serving, has_voters, exempt, target, revision } copied {} each { replicas } cloned { commits });
+    plain { alive, has_truncated, epoch, leader, assignment, serving, has_voters, lacks_epochs, quorum, is_raised_by_follower, exempt, target, revision } copied {} each { replicas } cloned { commits });
+
+/// The copies that a commit needs, by the view of the last leader. Followers need not show that.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum LeadersQuorum {
+    /// No node has led, or the leader has an ISR.
+    Unknown,
+    Majority,
+    Of(usize),
+}
+
+impl LeadersQuorum {
+    /// A byte for fingerprints.
+    pub(super) fn code(self) -> u64 {
+        match self {
+            Self::Unknown => 0,
+            Self::Majority => 1,
+            Self::Of(copies) => 2 + copies.min(MAX_NODES + 1) as u64,
+        }
+    }
+}
 
 #[derive(Debug, Default)]
 struct Replica {
@@ -61,6 +86,9 @@ impl Logs {
             leader: None,
             serving: None,
             has_voters: false,
+            lacks_epochs: false,
+            quorum: LeadersQuorum::Unknown,
+            is_raised_by_follower: false,
             exempt: if catch_up { NodeSet::EMPTY } else { NodeSet::first(nodes) },
             revision: 0,
         }
@@ -131,6 +159,9 @@ impl Logs {
             self.epoch = self.epoch.max(Some(log.epoch));
         }
         let has_committed = self.commits.claim(node, log.committed);
+        if has_committed {
+            self.is_raised_by_follower = !log.leads && !self.of(node).leads;
+        }
         self.revision += 1;
         let replica = Replica { log, revision: self.revision };
         let before = std::mem::replace(&mut *self.replicas[node.index()], replica).log;
@@ -140,6 +171,11 @@ impl Logs {
         // If two lead in one epoch, the sound one must not hide the other.
         let rival = leaders.find(|&other| Some(other) != first && self.lacks_committed(other));
         self.leader = rival.or(first);
+        if self.leader == Some(node) && !self.has_voters {
+            let log = self.of(node);
+            let quorum = log.quorum.map_or(LeadersQuorum::Majority, LeadersQuorum::Of);
+            self.quorum = if log.isr.is_empty() { quorum } else { LeadersQuorum::Unknown };
+        }
         if has_committed || !self.commits.weak().0.is_empty() {
             self.note_demands(node, &before);
         }
@@ -179,6 +215,25 @@ impl Logs {
         }
     }
 
+    /// The commits after `from`, if a follower has made them, and the quorum is known. A leader may raise its HW early and
+    /// hold back its answer, but nothing corrects a follower that does so.
+    pub(super) fn commits_of_follower(&mut self, from: Offset) -> Option<Seen> {
+        (self.is_raised_by_follower && !self.has_voters).then_some(())?;
+        let quorum = match self.quorum {
+            LeadersQuorum::Unknown => return None,
+            LeadersQuorum::Majority => self.majority(),
+            LeadersQuorum::Of(copies) => copies,
+        };
+        let node = self.witness().filter(|&it| self.of(it).isr.is_empty())?;
+        // In a tick of a simulation, a leader may have committed them too.
+        let leaders = self.replicas.iter().map(|it| &it.log).filter(|it| it.leads);
+        let from = leaders.map(|it| it.committed).fold(from, Offset::max);
+        let quorum = Some(self.of(node).quorum.map_or(quorum, |own| own.min(quorum)));
+        let voters = Voters { quorum, ..self.voters(node, None) };
+        self.count_votes(node, voters, [from, self.high_watermark()]);
+        Some(Seen::Votes { node, from, voters })
+    }
+
     pub(super) fn voters(&self, node: NodeId, members: Option<Members>) -> Voters {
         let all = self.with_log().iter().map(|node| Id::new(node.index())).collect();
         members.unwrap_or_default().or_all(all).with_quorum(self.of(node).quorum)
@@ -186,8 +241,12 @@ impl Logs {
 
     fn demand(&self, log: &LogView) -> Demand {
         let isr = log.isr.and(self.nodes());
-        let quorum = || log.quorum.unwrap_or_else(|| self.with_log().len() / 2 + 1);
+        let quorum = || log.quorum.unwrap_or_else(|| self.majority());
         Demand { isr, minimum: if self.has_voters && isr.is_empty() { 1 } else { quorum() } }
+    }
+
+    fn majority(&self) -> usize {
+        self.with_log().len() / 2 + 1
     }
 
     pub(super) fn with_log(&self) -> NodeSet {
@@ -251,6 +310,7 @@ impl View for Logs {
         self.of(node).committed
     }
 
+    #[inline]
     fn known_epoch(&self, node: NodeId) -> LeaderEpoch {
         if node == Id::CONTROLLER.into() {
             return self.assignment.map_or_default(|it| it.epoch);
@@ -269,6 +329,10 @@ impl View for Logs {
         }
         let Assignment { epoch, leader, isr } = self.assignment.unwrap_or_default();
         Receiver { epoch, leader, isr, ..Receiver::default() }
+    }
+
+    fn has_entry_epochs(&self) -> bool {
+        !self.lacks_epochs
     }
 
     fn keeps_log(&self, node: NodeId) -> bool {

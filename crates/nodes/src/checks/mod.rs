@@ -8,6 +8,7 @@ mod further_epochs;
 mod goals;
 mod hints;
 mod hosted;
+pub(crate) mod late_effects;
 mod linearizability;
 mod log_watch;
 mod logs;
@@ -32,7 +33,7 @@ pub(crate) use own::FREE;
 pub(crate) use recovery_end::RecoveryEnd;
 
 use crate::claims::{Part, Spec};
-use crate::world::{Effects, World};
+use crate::world::{Effects, Fence, World};
 use crate::{Answer, Id, Level, MessageName, Request, Step};
 use commits::Commits;
 use common::{COMMON, RECOVERY};
@@ -40,7 +41,7 @@ use highwater_engine::model::Words;
 use highwater_engine::panel::Notices;
 use highwater_invariants::distributed::acknowledged_on_no_node;
 use highwater_invariants::{
-    Evidence, Findings, Ledger, Names, PropertyId, Renaming, Selection, Stamped, Violation,
+    Evidence, Findings, Ledger, Names, PropertyId, Renaming, Selection, Stamped, View, Violation,
     clone_in_place,
 };
 use highwater_ticks::losses;
@@ -69,6 +70,8 @@ pub(crate) struct Checks {
     /// `None` if `committed-values` is not checked, or is violated.
     commits: Option<Commits>,
     checks_recovery: bool,
+    /// False in recovery, which has most steps of a run, and delivers in one order only.
+    checks_late_effects: bool,
     /// The selected invariants, without those that a program has reported as violated.
     selection: Selection,
     goals: Option<Box<Goals>>,
@@ -76,7 +79,7 @@ pub(crate) struct Checks {
     pub has_hit_controller: bool,
 }
 
-clone_in_place!(Checks: copied {} cloned { log, clients, commits, checks_recovery, selection, goals, has_hit_controller });
+clone_in_place!(Checks: copied {} cloned { log, clients, commits, checks_recovery, checks_late_effects, selection, goals, has_hit_controller });
 
 impl Checks {
     pub(crate) fn new(
@@ -101,6 +104,7 @@ impl Checks {
             clients,
             commits,
             checks_recovery,
+            checks_late_effects: selection.contains(PropertyId::StaleEpochRejection),
             selection,
             goals,
             has_hit_controller: false,
@@ -168,6 +172,14 @@ impl Checks {
         if let Some(electable) = self.log.as_mut().and_then(|it| it.electable.as_mut()) {
             electable.set_earlier(message);
         }
+    }
+
+    /// [`late_effects::fence`], if the step is a delivery that is checked for them.
+    #[inline]
+    pub(crate) fn fence(&self, spec: Spec<'_>, step: &Step) -> Option<Fence> {
+        let &Step::Deliver { to, .. } = step else { return None };
+        let log = self.log.as_ref().filter(|_| self.checks_late_effects && spec.has(to))?;
+        late_effects::fence(spec, to, log.logs().known_epoch(to.into()).0)
     }
 
     /// Checks a step that has been applied.

@@ -17,6 +17,7 @@ impl Checks {
     }
 
     pub(crate) fn begin_recovery(&mut self, findings: &mut Findings) {
+        self.checks_late_effects = false;
         if let Some(goals) = &mut self.goals {
             goals.is_over = true;
         }

@@ -4,9 +4,11 @@ pub(crate) mod effort;
 pub(crate) mod epochs;
 mod part;
 mod reason;
+mod revision;
 mod spec;
 pub(crate) mod stress;
 
 pub(crate) use part::Part;
 pub(crate) use reason::Reason;
+pub(crate) use revision::Revision;
 pub(crate) use spec::{Claims, RECOVERY_ROUNDS, Spec};

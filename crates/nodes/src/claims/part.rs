@@ -21,11 +21,15 @@ pub(crate) enum Part {
     DeafLeaders,
     /// Of the claims of progress: service while requests overlap.
     Loads,
+    /// Of `recovery`: without further writes, the leader commits what it has answered, and equal logs give equal voters.
+    AgreementAtRest,
+    /// Of `stale-epoch-rejection`: a stale message has no effect when its receiver's timers fire.
+    LateEffects,
 }
 
 impl Part {
     /// The names in `except` and in reports.
-    pub(crate) const NAMES: [&'static str; 10] = [
+    pub(crate) const NAMES: [&'static str; 12] = [
         "catch-up",
         "follower-hw",
         "fresh-reads",
@@ -36,6 +40,8 @@ impl Part {
         "hung-disks",
         "deaf-leaders",
         "loads",
+        "agreement-at-rest",
+        "late-effects",
     ];
 
     pub(crate) const GRAY: [Self; 3] = [Self::BrokenLinks, Self::HungDisks, Self::DeafLeaders];

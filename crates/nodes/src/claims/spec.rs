@@ -1,8 +1,8 @@
 //! The claims of a model, alone and together with what is simulated.
 
-use crate::claims::Part;
 use crate::claims::epochs::EpochAccess;
-use crate::claims::stress::{Revision, Stress};
+use crate::claims::stress::Stress;
+use crate::claims::{Part, Revision};
 use crate::interface::faults::Faults;
 use crate::interface::state_machine::StateMachine;
 use crate::world::Simulator;
@@ -69,10 +69,16 @@ pub(crate) struct Claims {
 
     // How this run tests them.
     stress: Stress,
-    /// That of the recovery. Only a file sets it.
-    pub revision: Revision,
+    /// In the first, timers of the usual recovery may be late beside a leader too, and a load beside long timers goes
+    /// on for longer. Only a file sets it.
+    pub recovery_revision: Revision,
+    /// See [`Claims::has_latest_checks`]. Only a file sets it.
+    pub checks_revision: Revision,
     /// Whether a load need not outlast idle timers. Only a search sets this, and no file has it.
     pub skips_idle_timers: bool,
+    /// Whether only messages of an earlier broker epoch are checked for late effects. They are rare, unlike other stale
+    /// ones. Only a search sets this, and no file has it.
+    pub skips_common_late_effects: bool,
     /// A bit for each coverage goal that the checks count. Only a search counts, and in all its configurations the
     /// same.
     pub counted_goals: u64,
@@ -110,8 +116,10 @@ impl Default for Claims {
             recovery_ticks: RECOVERY_TICKS,
             recovery_steps: 4_000_000,
             stress: Stress::None,
-            revision: Revision::default(),
+            recovery_revision: Revision::default(),
+            checks_revision: Revision::default(),
             skips_idle_timers: false,
+            skips_common_late_effects: false,
             counted_goals: 0,
             is_built_in: false,
         }
@@ -165,6 +173,13 @@ impl Claims {
     #[inline]
     pub(crate) const fn checks(&self, part: Part) -> bool {
         self.excepted_parts[part as usize].is_none()
+    }
+
+    /// False for a finding from before agreement at rest, the quorum of followers, late effects, the controller's
+    /// highest broker epochs, and jitter beside a gray leader.
+    #[inline]
+    pub(crate) fn has_latest_checks(&self) -> bool {
+        self.checks_revision != Revision::First
     }
 
     #[inline]

@@ -35,6 +35,10 @@ impl Call {
     pub const EXCEPT_BROKEN_LINKS: Self = Self(".except(\"broken-links\", reason)");
     pub const EXCEPT_DEAF_LEADERS: Self = Self(".except(\"deaf-leaders\", reason)");
     pub const EXCEPT_HUNG_DISKS: Self = Self(".except(\"hung-disks\", reason)");
+    pub const EXCEPT_AGREEMENT_AT_REST: Self = Self(".except(\"agreement-at-rest\", reason)");
+    pub const EXCEPT_LATE_EFFECTS: Self = Self(".except(\"late-effects\", reason)");
+    pub const WITHOUT_EPOCHS: Self = Self("use `LogView::without_epochs`");
+    pub const WITH_QUORUM: Self = Self("`LogView::with_quorum`");
     pub const EXCEPT_LOADS: Self = Self(".except(\"loads\", reason)");
     pub const RELIABLE_CONTROLLER: Self = Self(".without_faults([Fault::Controller])");
     pub const LONGEST_TIMEOUT: Self = Self(".with_longest_timeout(ticks)");

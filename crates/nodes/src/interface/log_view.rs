@@ -45,9 +45,10 @@ pub struct LogView {
 /// The parts that most views lack.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub(crate) struct Extras {
-    compacted: usize,
-    applied: Option<Applied>,
-    members: Option<Members>,
+    pub compacted: usize,
+    pub applied: Option<Applied>,
+    pub members: Option<Members>,
+    pub lacks_epochs: bool,
 }
 
 clone_in_place!(LogView: copied { entries } cloned { epoch, committed, claimed, is_absent, leads, isr, quorum, extras });
@@ -80,6 +81,21 @@ impl LogView {
         let claimed = Offset(committed.try_into().unwrap_or(u32::MAX));
         let committed = Offset(committed.min(entries.len()) as u32);
         Self { entries, epoch: epoch_of(epoch), committed, claimed, ..Self::default() }
+    }
+
+    /// Like [`LogView::new`], for a log whose entries have no epochs. They are compared by their values, and
+    /// `epoch-order` is not tested. Reports show each with the epoch 0, which is also that of a snapshot.
+    ///
+    /// # Panics
+    /// If the node's epoch is negative, or 2³² or more.
+    pub fn without_epochs<V: Into<Option<Value>>>(
+        epoch: impl TryInto<u32>,
+        entries: impl IntoIterator<Item = V>,
+        committed: usize,
+    ) -> Self {
+        let mut log = Self::new(epoch, entries.into_iter().map(|value| (0, value)), committed);
+        log.extras.get_or_insert_default().lacks_epochs = true;
+        log
     }
 
     /// The view of a node that keeps no log, such as a proxy, a witness or a client. It need not catch up, and does not
@@ -117,7 +133,7 @@ impl LogView {
     /// `committed` of [`LogView::new`] includes them.
     ///
     /// # Panics
-    /// If there are more than 2²⁰, or the view has a snapshot already.
+    /// If there are more than 2²⁰, the view has a snapshot already, or it is without epochs and this one is not 0.
     #[must_use]
     pub fn after_snapshot(mut self, epoch: impl TryInto<u32>, entries: usize) -> Self {
         assert!(
@@ -126,7 +142,12 @@ impl LogView {
         );
         assert!(self.compacted() == 0, "a view has only one snapshot");
         if entries > 0 {
-            self.entries.splice(..0, std::iter::repeat_n(entry(epoch_of(epoch), None), entries));
+            let epoch = epoch_of(epoch);
+            assert!(
+                epoch.0 == 0 || !self.lacks_epochs(),
+                "in a log without epochs, a snapshot has the epoch 0"
+            );
+            self.entries.splice(..0, std::iter::repeat_n(entry(epoch, None), entries));
             self.committed = self.claimed.min(Offset(self.entries.len() as u32));
             self.extras.get_or_insert_default().compacted = entries;
         }
@@ -170,6 +191,10 @@ impl LogView {
     #[inline]
     pub(crate) fn compacted(&self) -> usize {
         self.extras.as_ref().map_or(0, |it| it.compacted)
+    }
+
+    pub(crate) fn lacks_epochs(&self) -> bool {
+        self.extras.as_ref().is_some_and(|it| it.lacks_epochs)
     }
 
     #[inline]

@@ -37,6 +37,14 @@ impl Members {
         self.voters[0] | self.voters[1]
     }
 
+    /// Whether both show voters, and these differ. The sets of a joint change have no order.
+    pub(crate) fn has_other_voters_than(self, other: Self) -> bool {
+        let [first, second] = other.voters;
+        !self.voters[0].is_empty()
+            && !first.is_empty()
+            && ![[first, second], [second, first]].contains(&self.voters)
+    }
+
     /// Whether a change of the voters is under way.
     pub(crate) fn is_joint(self) -> bool {
         !self.voters[1].is_empty()

@@ -27,11 +27,14 @@ impl<N: Node> Nodes<N> {
     ) -> Outcome {
         let copy = (OwnGhost::<N>::LOOKS_AT_STEPS && before.is_none()).then(|| cluster.clone());
         cluster.world.note_epochs(self.spec(), step, effects);
+        effects.fence = ghost.checks.fence(self.spec(), step);
         let counting = ghost.checks.goals();
         let look = counting.and_then(|it| it.commands.look(&self.setup, &cluster.world, step));
         let outcome = cluster.apply(self, step, effects, None);
         if !outcome.is_refused() {
-            if let Some((before, goals)) = look.zip(ghost.checks.goals_mut()) {
+            if let Some(before) = look
+                && let Some(goals) = ghost.checks.goals_mut()
+            {
                 goals.commands.note(&self.setup, &cluster.world, step, before);
             }
             ghost.checks.check(self.spec(), &cluster.world, step, effects, findings);

@@ -112,11 +112,12 @@ impl<N: Node> Model for Nodes<N> {
             if is_real && one.name() == "system_seed" { one.of(Scope::Drawn) } else { one }
         };
         let stress = parameters::stress(&self.claims);
-        let revision = self.setup.has_writes.then(parameters::revision);
+        let recovery = self.setup.has_writes.then(parameters::recovery_revision);
+        let checks = self.setup.log.map(|_| parameters::checks_revision());
         let fencing = self.claims.declares_fencing.map(|_| parameters::further_epochs());
         let restarts = N::counts_restarts().then(parameters::restarts);
         let usual = Self::common_parameters().into_iter().map(scoped);
-        usual.chain(stress).chain(revision).chain(fencing).chain(restarts).collect()
+        usual.chain(stress).chain(recovery).chain(checks).chain(fencing).chain(restarts).collect()
     }
 
     fn fix_parameters(&mut self, fixed: Fixed) {

@@ -1,9 +1,10 @@
 //! The parameters that only some models of nodes have: `--stress`, and those that only files set.
 
-use crate::claims::Claims;
-use crate::claims::stress::{Revision, STRESS, Stress};
+use crate::claims::stress::{STRESS, Stress};
+use crate::claims::{Claims, Revision};
 use crate::{Node, Nodes};
 use highwater_engine::model::{Parameter, Scope};
+use serde_json::Value;
 
 const HELP: &str = "End each run with this liveness test: none, responsive, events and clients as in leader-down,lone-read, \
     or load, leader-dies or follower-dies";
@@ -38,25 +39,38 @@ pub(super) fn stress<N: Node>(claims: &Claims) -> Option<Parameter<Nodes<N>>> {
     Some(parameter.of(Scope::Drawn).usually("none").of_second_phase())
 }
 
-pub(super) fn revision<N: Node>() -> Parameter<Nodes<N>> {
-    let get = |model: &Nodes<N>| (model.claims.revision as u8).into();
+pub(super) fn recovery_revision<N: Node>() -> Parameter<Nodes<N>> {
     let parameter = Parameter::new(
         "recovery_revision",
         "Revision of the recovery check",
-        get,
-        |model, value| {
-            model.claims.revision = match value.as_u64() {
-                Some(1) => Revision::First,
-                Some(2) => Revision::Second,
-                _ => {
-                    return Err(format!("{value} is unknown; give 1 or 2, or upgrade highwater"));
-                }
-            };
-            Ok(())
-        },
+        |model: &Nodes<N>| (model.claims.recovery_revision as u8).into(),
+        |model, value| revision(value).map(|it| model.claims.recovery_revision = it),
     );
-    let parameter = parameter.of(Scope::Files).quiet();
-    parameter.usually(Revision::default() as u8).shaping_recovery()
+    parameter
+        .of(Scope::Files)
+        .renewed()
+        .quiet()
+        .usually(Revision::default() as u8)
+        .shaping_recovery()
+}
+
+/// Keeps later checks from coming before the violation that a finding expects.
+pub(super) fn checks_revision<N: Node>() -> Parameter<Nodes<N>> {
+    let parameter = Parameter::new(
+        "checks_revision",
+        "Revision of the checks of a log",
+        |model: &Nodes<N>| (model.claims.checks_revision as u8).into(),
+        |model, value| revision(value).map(|it| model.claims.checks_revision = it),
+    );
+    parameter.of(Scope::Files).renewed().quiet()
+}
+
+fn revision(value: &Value) -> Result<Revision, String> {
+    match value.as_u64() {
+        Some(1) => Ok(Revision::First),
+        Some(2) => Ok(Revision::Second),
+        _ => Err(format!("{value} is unknown; give 1 or 2, or upgrade highwater")),
+    }
 }
 
 /// Lets a scenario turn these checks off, so that none of them comes before the violation that it expects.

@@ -2,11 +2,12 @@
 //!
 //! The finding's faults and requests are taken as they are. Where one of its deliveries or timeouts is not possible, a
 //! renamed timer or message takes its place, or a few other steps make it possible. Which ones the new code needs is
-//! unknown, so each run guesses anew.
+//! unknown, so each run guesses anew. Some runs are *patient*: if a step would do nothing, they first fire one timer
+//! several times, because code may count ticks.
 
 use crate::interface::step;
-use crate::world::World;
-use crate::{Cluster, Id, Node, Nodes, Step};
+use crate::world::{Effects, World};
+use crate::{Answer, Cluster, Id, Node, Nodes, Step};
 use highwater_base::debug_text::beginning_of;
 use highwater_base::dice::Dice;
 use highwater_base::panics::caught;
@@ -18,6 +19,9 @@ use highwater_engine::symmetry::digest;
 const DETOURS: [usize; 12] = [1, 1, 1, 2, 2, 2, 3, 3, 4, 4, 6, 10];
 /// Maximum number of steps that are inserted eagerly after a saved step.
 const EAGER_MAX: usize = 8;
+/// Maximum number of times that a patient run fires one timer before a saved step, and that it tries in all.
+const FIRINGS_MAX: usize = 32;
+const PATIENCE: usize = 1024;
 
 /// Draws attempt `index` at repeating `given`. Returns its steps, and the number of given steps that it had to skip.
 pub(crate) fn follow<N: Node>(
@@ -27,7 +31,8 @@ pub(crate) fn follow<N: Node>(
 ) -> (Vec<Step>, usize) {
     let known = given.iter().filter_map(label).collect();
     let dice = Dice::new(2, index);
-    let mut follower = Follower { model, known, index, dice, steps: Vec::new() };
+    let patience = if index % 4 == 1 { PATIENCE } else { 0 };
+    let mut follower = Follower { model, known, index, dice, patience, steps: Vec::new() };
     let mut missed = given.len();
     // After a panic, the last step is the one that causes it.
     let _ = caught(|| {
@@ -76,6 +81,8 @@ struct Follower<'m, N: Node> {
     known: Vec<String>,
     index: u64,
     dice: Dice,
+    /// The number of firings that it may still try.
+    patience: usize,
     steps: Vec<Step>,
 }
 
@@ -89,6 +96,13 @@ impl<N: Node> Follower<'_, N> {
 
     /// Applies a saved step, or its renamed equivalent. Returns whether it could.
     fn take(&mut self, cluster: &mut Cluster<N>, step: &Step) -> bool {
+        // The first patient run waits wherever that helps. The step may have done nothing in the finding too.
+        if self.patience > 0
+            && (self.index == 1 || self.dice.chance(3, 4))
+            && !self.has_effect(cluster, step)
+        {
+            self.wait_for(cluster, step);
+        }
         if self.apply(cluster, step) {
             return true;
         }
@@ -111,6 +125,70 @@ impl<N: Node> Follower<'_, N> {
         self.guesses(&old) && substitute(self, cluster)
             || self.detour(cluster, step)
             || substitute(self, cluster)
+    }
+
+    /// Fires a timer of the step's nodes until the step would have an effect, if some timer achieves that.
+    fn wait_for(&mut self, cluster: &mut Cluster<N>, step: &Step) {
+        let taken = self.steps.len();
+        let mut timeouts = self.possible(&cluster.world, parties(step));
+        timeouts.retain(|it| it.kind() == step::TIMEOUT);
+        // A timeout most likely waits for itself.
+        let mut next = timeouts.iter().position(|it| it == step);
+        while !timeouts.is_empty() {
+            let index =
+                next.take().unwrap_or_else(|| self.dice.below(timeouts.len() as u32) as usize);
+            let timeout = timeouts.swap_remove(index);
+            let mut trial = cluster.clone();
+            for _ in 0..FIRINGS_MAX.min(self.patience) {
+                self.patience -= 1;
+                if !self.apply(&mut trial, &timeout) {
+                    break;
+                }
+                if self.has_effect(&trial, step) {
+                    *cluster = trial;
+                    return;
+                }
+            }
+            self.steps.truncate(taken);
+        }
+    }
+
+    /// Whether a step would do something: a timeout shows outside of its node, a request is not refused, and a message
+    /// is in flight exactly as it is named, and is not ignored.
+    fn has_effect(&self, cluster: &Cluster<N>, step: &Step) -> bool {
+        let (simulator, before) = (self.model.simulator(), &cluster.world);
+        let Some(node) = step.node() else { return true };
+        let tried = caught(|| {
+            let (mut after, mut effects) = (before.clone(), Effects::default());
+            if after.apply(simulator, step, &mut effects, None).is_refused() {
+                return label(step).is_none();
+            }
+            let view = |world: &World| match node {
+                Id::CONTROLLER => (None, world.assignment(simulator)),
+                _ => (world.log(simulator, node), None),
+            };
+            let state = |world: &World| {
+                let host = &world.hosts[simulator.host_index(node)];
+                host.process.digest(&host.timers)
+            };
+            let shows = || {
+                after.shared.wire.next_id() != before.shared.wire.next_id()
+                    || !effects.answers.is_empty()
+                    || view(&after) != view(before)
+            };
+            let is_named = |message| {
+                effects.message.iter().all(|it| format!("{it:?}") == format!("{message:?}"))
+            };
+            match step {
+                Step::Timeout { .. } => shows(),
+                Step::Deliver { message, .. } => {
+                    is_named(message) && (shows() || state(&after) != state(before))
+                }
+                Step::Drop { message, .. } | Step::Duplicate { message, .. } => is_named(message),
+                _ => effects.answers.iter().all(|(.., answer)| *answer != Answer::Refused),
+            }
+        });
+        tried.unwrap_or(true)
     }
 
     /// Looks for a few deliveries and timeouts after which `step` is possible, and takes them with it.

@@ -2,8 +2,8 @@
 
 use crate::world::setup::Setup;
 use crate::world::shared::Shared;
-use crate::world::tell;
 use crate::world::timers::Timers;
+use crate::world::{Fence, StaleDelivery, tell};
 use crate::{Answer, Fault, Id, MessageName, Request, Step};
 use highwater_engine::panel::Story;
 use highwater_ticks::kernel::MessageId;
@@ -48,6 +48,11 @@ pub(crate) struct Effects {
     pub checks: Vec<(highwater_invariants::PropertyId, Option<String>)>,
     /// The further epochs of the node before the step, if the checks have noted them.
     pub known: Option<highwater_invariants::distributed::Known>,
+    /// Asks the step to set `stale`, if its message is, and `carried`.
+    pub fence: Option<Fence>,
+    /// The further epochs of the delivered message.
+    pub carried: Option<highwater_invariants::distributed::Epochs>,
+    pub stale: Option<Box<StaleDelivery>>,
 }
 
 impl Default for Effects {
@@ -67,6 +72,9 @@ impl Default for Effects {
             has_saved: false,
             checks: Vec::new(),
             known: None,
+            fence: None,
+            carried: None,
+            stale: None,
         }
     }
 }

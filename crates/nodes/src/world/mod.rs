@@ -20,6 +20,7 @@ pub(crate) mod setup;
 mod shared;
 mod simulation;
 mod simulator;
+mod stale;
 pub(crate) mod storage;
 pub(crate) mod tell;
 mod time;
@@ -35,6 +36,7 @@ pub(crate) use services::Service;
 pub(crate) use shared::{Local, Shared};
 pub(crate) use simulation::{AnySimulation, Output, Shown};
 pub(crate) use simulator::{Factories, Simulator};
+pub(crate) use stale::{Fence, StaleDelivery};
 pub(crate) use timers::{Timer, Timers};
 pub(crate) use wire::{InFlight, Wire};
 

@@ -54,7 +54,8 @@ impl World {
             let mut logs = Id::all(simulator.nodes).filter_map(|node| world.log(simulator, node));
             let is_ahead = |log: &LogView| {
                 log.entries.len() > leader.entries.len()
-                    && log.entries.last().is_some_and(|it| it.leader_epoch() >= leader.epoch)
+                    && (log.lacks_epochs()
+                        || log.entries.last().is_some_and(|it| it.leader_epoch() >= leader.epoch))
             };
             assigned.is_none_or(|it| (it.leader, it.epoch) == (Some(id.into()), leader.epoch))
                 && logs.all(|log| {

@@ -83,17 +83,16 @@ impl World {
         due.into_iter().map(|(_, node, timer)| (node, timer.name)).collect()
     }
 
-    /// Lets time pass until a timer may fire.
+    /// Lets time pass until a node's timer with this index may fire.
     #[inline]
     pub(super) fn await_timer(
         &mut self,
         setup: &Setup,
         node: Id,
-        timer: &str,
+        index: usize,
         story: Option<&mut Story>,
     ) -> Possible {
-        let timer =
-            self.hosts[setup.host_index(node)].timers.get(timer).ok_or("the timer is not set")?;
+        let timer = &self.hosts[setup.host_index(node)].timers.set[index];
         match self.until(node, timer) {
             0 => Ok(()),
             time => self.pass(setup, time, Some(node), story),

@@ -38,8 +38,13 @@ impl Timers {
         self.set.iter().find(|timer| timer.name == name)
     }
 
+    #[inline]
+    pub(crate) fn position(&self, name: &str) -> Option<usize> {
+        self.set.iter().position(|timer| timer.name == name)
+    }
+
     pub(crate) fn take(&mut self, name: &str) -> Option<Timer> {
-        let position = self.set.iter().position(|timer| timer.name == name)?;
+        let position = self.position(name)?;
         Some(self.set.remove(position))
     }
 }

@@ -188,6 +188,7 @@ impl Wire {
         self.network.send(from.into(), to.into(), slot, || (), &mut Untraced);
     }
 
+    #[inline]
     pub(crate) fn take(&mut self, message: InFlight) -> MessageName {
         self.inject(NetworkFault::Drop(message.position));
         self.contents.release(message.slot);

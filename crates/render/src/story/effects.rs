@@ -141,7 +141,7 @@ impl<'p> Effects<'p> {
                 entries => format!("commits {}", values_of(entries)),
             };
             if let isr @ [_, ..] = &self.picture.members_in(self.after)[..]
-                && new.looks.has(Look::Leads)
+                && is_latest_leader(new, self.after)
             {
                 words.push_str(&format!(
                     " with the {} {}",
@@ -278,6 +278,13 @@ impl Picture {
         let all = self.actors.iter().zip(&state.actors);
         all.filter(|(_, it)| it.looks.has(Look::Member)).map(|(name, _)| name.as_str()).collect()
     }
+}
+
+/// A state shows the members of this leader alone; a deposed one has others. The first cell of a leader is its epoch.
+fn is_latest_leader(actor: &ActorState, state: &State) -> bool {
+    let epoch = |it: &ActorState| it.cells.first()?.1.parse::<u64>().ok();
+    let leaders = state.actors.iter().filter(|it| it.looks.has(Look::Leads));
+    actor.looks.has(Look::Leads) && leaders.filter(|it| epoch(it) >= epoch(actor)).count() == 1
 }
 
 /// The parts of a list that an earlier list lacks, or else all of it.

@@ -1,6 +1,8 @@
 //! The further epochs of nodes: the controller epoch, and an epoch for each broker's process.
 //!
-//! - A message of an earlier epoch has no effect, except that the controller may begin a new controller epoch.
+//! - A message of an earlier epoch has no effect, except that the controller may begin a new controller epoch, and
+//!   that any node may note a later broker epoch.
+//! - The controller is judged by the highest epoch that it has shown for a broker, even if it has lost that since.
 //! - The controller's epoch never decreases. A broker's view of it decreases only if the broker restarts.
 //! - A controller epoch names one assignment, at all nodes and at all times.
 //!
@@ -10,46 +12,23 @@
 //! the proposal arrives, and the controller adds c: violated
 //! ```
 
+mod decisions;
+mod epochs;
 mod words;
 
+pub use decisions::Decisions;
+pub use epochs::Epochs;
+
 use super::arrivals::Receiver;
-use crate::{Evidence, LeaderEpoch, MAX_NODES, NodeId, NodeSet};
-
-/// The further epochs that a message carries, or that a node knows.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub struct Epochs {
-    /// The controller epoch.
-    pub controller: Option<u32>,
-    /// The brokers that have an entry in `of_brokers`. The other entries are 0.
-    brokers: NodeSet,
-    of_brokers: [u32; MAX_NODES],
-}
-
-impl Epochs {
-    /// Sets the epoch of a broker.
-    #[inline]
-    pub fn set_broker(&mut self, broker: NodeId, epoch: u32) {
-        self.brokers.insert(broker);
-        self.of_brokers[broker.index()] = epoch;
-    }
-
-    /// These without the brokers' epochs.
-    #[must_use]
-    pub fn without_brokers(self) -> Self {
-        Self { controller: self.controller, ..Self::default() }
-    }
-
-    fn broker(&self, broker: NodeId) -> Option<u32> {
-        self.brokers.contains(broker).then(|| self.of_brokers[broker.index()])
-    }
-}
+use crate::{Evidence, LeaderEpoch, NodeId, NodeSet};
+use epochs::{Stale, stale};
 
 /// A leader epoch, its leader and the ISR.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Decision(pub LeaderEpoch, pub Option<NodeId>, pub NodeSet);
 
 /// What a running node shows.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Known {
     /// The latest that it knows.
     pub epochs: Epochs,
@@ -70,13 +49,9 @@ pub struct Turn<'t> {
     pub carried: Option<&'t Epochs>,
     /// Whether that message has an earlier leader epoch than the node knew.
     pub has_stale_leader_epoch: bool,
-}
-
-/// An epoch of a message, and the later one that its receiver knows.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub struct Stale {
-    carried: u32,
-    known: u32,
+    /// Whether to judge as old findings expect: only by the broker epochs that the node shows, and with any change of
+    /// them as an effect.
+    pub is_first_revision: bool,
 }
 
 /// A change of a node's [`Known`].
@@ -104,9 +79,24 @@ pub struct Sighting {
     decrease: Option<(u32, Option<u32>)>,
     /// The node's controller epoch and its assignment, if either is new.
     named: Option<(u32, Decision)>,
+    /// Of the controller: the broker epochs that it no longer shows, and those that it shows at its start.
+    lost: Option<Epochs>,
+    restored: Option<Epochs>,
+    /// The epochs of a message that has changed the controller, which takes none of them for stale.
+    obeyed: Option<Epochs>,
 }
 
 impl Turn<'_> {
+    /// Whether there is nothing to see, as in most steps. That is quicker to find out than a [`Sighting`].
+    #[inline]
+    pub fn is_idle(&self) -> bool {
+        let known = &self.after.epochs;
+        self.before == Some(self.after)
+            && self
+                .carried
+                .is_none_or(|it| !it.is_of_earlier_decision(known) && !it.is_of_dead_process(known))
+    }
+
     /// Compares the node with the message, and with itself before the step.
     #[inline]
     pub fn sighting(self) -> Sighting {
@@ -115,16 +105,28 @@ impl Turn<'_> {
         if named(self.after) != self.before.and_then(named) {
             sighting.named = named(self.after);
         }
-        let Some(before) = self.before else { return sighting };
+        let remembers_brokers = self.is_controller && !self.is_first_revision;
+        let Some(before) = self.before else {
+            let shown = self.after.epochs.brokers_beyond(&Epochs::default());
+            sighting.restored = shown.filter(|_| remembers_brokers);
+            return sighting;
+        };
         let (known, after) = (&before.epochs, self.after.epochs.controller);
         sighting.decrease = known.controller.filter(|&it| after < Some(it)).map(|it| (it, after));
         if let Some(carried) = self.carried {
             sighting.of_controller = stale(carried.controller, known.controller);
-            let of_broker = |it| Some((it, stale(carried.broker(it), known.broker(it))?));
-            sighting.of_broker = carried.brokers.iter().find_map(of_broker);
+            sighting.of_broker = carried.stale_broker(known);
         }
         if sighting.is_stale() || self.has_stale_leader_epoch {
             sighting.change = self.change(before);
+        } else if let Some(carried) =
+            self.carried.filter(|it| remembers_brokers && !it.brokers.is_empty())
+        {
+            sighting.change = self.change(before);
+            sighting.obeyed = sighting.change.map(|_| *carried);
+        }
+        if remembers_brokers {
+            sighting.lost = known.brokers_beyond(&self.after.epochs);
         }
         sighting
     }
@@ -145,15 +147,9 @@ impl Turn<'_> {
             return Some(Change::ControllerEpoch);
         }
         let mut brokers = old.brokers.iter().chain(new.brokers.iter());
-        brokers.find(|&it| old.broker(it) != new.broker(it)).map(Change::BrokerEpoch)
+        let is_effect = |old, new| new < old || new > old && self.is_first_revision;
+        brokers.find(|&it| is_effect(old.broker(it), new.broker(it))).map(Change::BrokerEpoch)
     }
-}
-
-/// An epoch is stale once its receiver knows of a later one.
-#[inline]
-fn stale(carried: Option<u32>, known: Option<u32>) -> Option<Stale> {
-    let (carried, known) = carried.zip(known)?;
-    (carried < known).then_some(Stale { carried, known })
 }
 
 /// A delivery that must have no effect.
@@ -168,6 +164,17 @@ pub struct Delivery {
 }
 
 impl Sighting {
+    /// The controller stops, and has known this.
+    pub fn of_stop(before: &Known) -> Self {
+        Self { lost: before.epochs.brokers_beyond(&Epochs::default()), ..Self::default() }
+    }
+
+    /// Whether the controller has obeyed a message that is stale if it has lost a later broker epoch.
+    #[inline]
+    pub const fn may_be_stale(&self) -> bool {
+        self.obeyed.is_some()
+    }
+
     /// Whether the node has handled a message with a stale further epoch.
     #[inline]
     pub const fn is_stale(&self) -> bool {
@@ -176,7 +183,11 @@ impl Sighting {
 
     /// Whether the step is harmless and leaves the [`Decisions`] alone, provided that the node's log stays the same.
     pub const fn is_plain(&self) -> bool {
-        self.change.is_none() && self.decrease.is_none() && self.named.is_none()
+        self.change.is_none()
+            && self.decrease.is_none()
+            && self.named.is_none()
+            && self.lost.is_none()
+            && self.restored.is_none()
     }
 
     /// Checks that a stale message has had no effect on `node`.
@@ -184,43 +195,5 @@ impl Sighting {
         let [before, after] = delivery.receiver;
         let has_effect = super::has_effect(before, after) || self.change.is_some();
         has_effect.then(|| words::obeyed(self, node, delivery)).flatten()
-    }
-}
-
-/// The assignment of each controller epoch so far.
-#[derive(Debug, Default)]
-pub struct Decisions {
-    /// Sorted by the controller epoch.
-    named: Vec<(u32, Decision)>,
-    /// The latest epoch that the controller has had.
-    latest: Option<u32>,
-}
-
-highwater_types::clone_in_place!(Decisions: copied { named } cloned { latest });
-
-impl Decisions {
-    /// Checks the controller epoch that `node` has after a step.
-    #[inline]
-    pub fn check(&mut self, node: NodeId, is_controller: bool, it: &Sighting) -> Option<Evidence> {
-        if let Some((before, after)) = it.decrease {
-            return Some(words::decreased(node, before, after));
-        }
-        let (epoch, decision) = it.named?;
-        if is_controller && let Some(latest) = self.latest.replace(epoch).filter(|&it| epoch < it) {
-            return Some(words::lost(node, latest, epoch));
-        }
-        match self.named.binary_search_by_key(&epoch, |it| it.0) {
-            Ok(index) if self.named[index].1 == decision => None,
-            Ok(index) => Some(words::ambiguous(node, epoch, [self.named[index].1, decision])),
-            Err(index) => {
-                self.named.insert(index, (epoch, decision));
-                None
-            }
-        }
-    }
-
-    /// All that later checks depend on: the controller's latest epoch, and the assignments.
-    pub fn memory(&self) -> (Option<u32>, &[(u32, Decision)]) {
-        (self.latest, &self.named)
     }
 }

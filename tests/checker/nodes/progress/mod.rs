@@ -6,6 +6,7 @@ mod latency;
 mod long_timers;
 mod members;
 mod punctuality;
+mod silent_leader;
 mod slow_followers;
 
 use crate::support::campaign::campaign;

@@ -10,6 +10,7 @@ const OF_STEPS: &str = "
     answered-after-loss answered-before-append applied-hw-decreased committed-twice committed-write-refused
     electable-node-lacks-committed-entry epoch-decreased-in-log no-leader read-not-in-log-order read-not-linearizable
     read-of-unwritten-value readmitted-node-lacks-committed-entry reads-disagree refused-write-took-effect
+    stale-message-acts-later
     stale-epoch-obeyed uncommitted-entry-applied unwritten-value-committed value-read-twice weak-read-not-committed
     writes-out-of-order wrong-applied-state";
 
@@ -19,6 +20,7 @@ const OF_LOSSES: &str = "committed-entry-lost";
 
 /// These violate `recovery`. Both verdicts name them as left out, as "progress".
 const OF_PROGRESS: &str = "
+    answered-write-never-committed voters-stay-different
     committed-entry-never-applied healthy-replica-lags healthy-replica-leaves-isr healthy-replica-stays-out
     hw-not-learned isr-shrinks-under-load logs-stay-different no-answer-under-load no-catch-up-without-writes
     no-hw-without-writes no-live-leader no-read-answered no-write-accepted node-never-recovers

@@ -4,12 +4,10 @@ mod fault;
 mod latency;
 mod needs;
 mod plan;
-mod revision;
 
 pub(crate) use fault::{Link, NodeFault, Target};
 pub(crate) use latency::{Latency, Spread};
 pub(crate) use plan::{Event, TestPlan, Workload};
-pub(crate) use revision::Revision;
 
 use highwater_engine::vocabulary::Claim;
 

@@ -4,7 +4,7 @@
 //! needless election, and that can cure a stall.
 
 use super::{Driver, Halt};
-use crate::claims::stress::Revision;
+use crate::claims::Revision;
 use crate::{Id, Step};
 use std::iter::once;
 
@@ -43,7 +43,7 @@ impl Driver<'_> {
             return Ok(());
         }
         let setup = self.simulator.setup;
-        if self.claims.revision != Revision::First && self.has_leader() {
+        if self.claims.recovery_revision != Revision::First && self.has_leader() {
             setup.ids().try_for_each(|node| self.fire_all_due(node))
         } else {
             setup.ids().try_for_each(|node| self.fire_one_late(node))

@@ -5,6 +5,7 @@
 //!
 //! This module reads observations, and takes no steps.
 
+mod agreement;
 mod bounds;
 mod convergence;
 mod failure;
@@ -17,6 +18,7 @@ mod stall;
 mod tests;
 mod window;
 
+pub(crate) use agreement::Disagreement;
 pub(crate) use bounds::{Bounds, wait_beside_slow_follower};
 pub(super) use convergence::{Replicas, Role, changes_voters, given_up, roles, stuck};
 pub(crate) use failure::{Delay, Failure};

@@ -1,6 +1,6 @@
 //! The failures of what a model claims beyond the usual recovery, and who waits for whom in them.
 
-use super::{Bounds, Failure};
+use super::{Bounds, Disagreement, Failure};
 use crate::claims::stress::{Latency, Workload};
 use crate::progress::driver::{Outage, slow_delay};
 use crate::world::{Simulator, World};
@@ -17,6 +17,8 @@ pub(crate) enum Stall {
     WhileIdle(Set<Id>, Id),
     /// They have the entries, but do not know that these are committed.
     HwNotLearned(Set<Id>, Id),
+    /// It has outlasted the time for a recovery, in a cluster that would serve clients.
+    AtRest(Disagreement),
     /// Under load, nodes leave the ISR, at most this number of entries behind.
     LeftIsr {
         left: Set<Id>,
@@ -60,6 +62,7 @@ impl Stall {
             Self::WhileIdle(nodes, _)
             | Self::HwNotLearned(nodes, _)
             | Self::LeftIsr { left: nodes, .. } => nodes.first(),
+            Self::AtRest(disagreement) => Some(disagreement.node()),
             Self::Unresponsive { failure, .. } => {
                 failure.node().filter(|_| self.request().is_none())
             }
@@ -80,7 +83,9 @@ impl Stall {
     pub(crate) const fn is_of_hw(self) -> bool {
         matches!(
             self,
-            Self::HwNotLearned(..) | Self::Unresponsive { failure: Failure::HwNotLearned(_), .. }
+            Self::HwNotLearned(..)
+                | Self::AtRest(Disagreement::Uncommitted(..))
+                | Self::Unresponsive { failure: Failure::HwNotLearned(_), .. }
         )
     }
 
@@ -117,6 +122,10 @@ impl Stall {
                     "{idle}, the readers at {without_hw:?} wait for the HW of {other}: they cannot see a committed write"
                 ),
             ),
+            Self::AtRest(disagreement) => {
+                let (kind, words) = disagreement.in_words();
+                (kind, format!("{idle}, {words}"))
+            }
             Self::LeftIsr { left, leader, behind } => (
                 "isr-shrinks-under-load",
                 format!(

@@ -224,20 +224,38 @@ impl<'t, 'r> LivenessTest<'t, 'r> {
             self.history.next_restart = before + RESTART_ROUNDS * self.interval();
             self.driver.supervise()?;
         }
-        let served_at = self.driver.requests().served_at();
-        let is_serving = served_at.is_some_and(|it| before < it + self.healthy.bounds.timeout);
-        let is_electing = self.healthy.replicas.leader().is_none() && !is_serving;
+        let is_electing = !self.has_sound_leader() && !self.is_serving();
         self.driver.advance(most, is_electing)?;
         if let Some(reason) = self.find_obstacle() {
             return Err(End::Unjudged(reason));
         }
         self.observe();
-        self.history.settling.pass(self.healthy.now - before, &self.healthy);
+        if self.has_sound_leader() || self.is_serving() {
+            self.history.settling.pass(self.healthy.now - before, &self.healthy);
+        }
         if self.history.settling.needs_forecast(&self.healthy) {
             let forecast = self.ticks_until_repair_shows();
             self.history.settling.grant(forecast);
         }
         Ok(())
+    }
+
+    /// Whether a client has been served within the last timeout.
+    fn is_serving(&self) -> bool {
+        let served_at = self.driver.requests().served_at();
+        served_at.is_some_and(|it| self.healthy.now < it + self.healthy.bounds.timeout)
+    }
+
+    /// Whether a node leads, and the others need not replace it by an election. A leader with a gray failure may have
+    /// fallen silent, without showing that.
+    fn has_sound_leader(&self) -> bool {
+        let Driver { simulator, claims, .. } = *self.driver;
+        let may_be_silent = |leader| {
+            self.driver.outage().gray().contains(leader)
+                && simulator.assignment.is_none()
+                && claims.has_latest_checks()
+        };
+        self.healthy.replicas.leader().is_some_and(|(leader, _)| !may_be_silent(leader))
     }
 
     /// The ticks until the repair of some log advances, without clients. `None` if the replicas only repeat their

@@ -6,8 +6,8 @@
 use super::liveness_test::{End, LivenessTest, Played};
 use super::load::{Attempt, Load, can_be_dense};
 use super::{baseline, sequential};
-use crate::claims::Reason;
-use crate::claims::stress::{Revision, Workload};
+use crate::claims::stress::Workload;
+use crate::claims::{Reason, Revision};
 use crate::progress::Bounds;
 
 pub(super) fn play(test: &mut LivenessTest<'_, '_>, workload: Workload) -> Played {
@@ -55,7 +55,7 @@ enum Ending {
 /// Keeps up the load until a window of service has been good.
 fn serve(test: &mut LivenessTest<'_, '_>, load: &mut Load) -> Result<Ending, End> {
     // A stall may come only when a long timer fires, so this revision gives the load more time.
-    let awaits_long_timers = test.driver.claims.revision == Revision::First;
+    let awaits_long_timers = test.driver.claims.recovery_revision == Revision::First;
     let watched_steps = test.effort().watched_steps;
     let first_step = test.driver.busy_steps();
     let mut has_looked_ahead = false;

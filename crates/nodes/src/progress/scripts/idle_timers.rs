@@ -74,7 +74,5 @@ fn drain_and_serve(driver: &mut Driver<'_>, mut writer: Writer, ticks: u64) -> R
     if !writer.is_content(driver) {
         return Ok(false);
     }
-    let mut recovery = Recovery::default();
-    recovery.serve(driver)?;
-    Ok(recovery.check_end(driver))
+    Recovery::would_serve(driver)
 }

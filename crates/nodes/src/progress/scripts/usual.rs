@@ -1,13 +1,13 @@
 //! The usual recovery: clients try until they are served, and the replicas catch up.
 //!
 //! A model may claim more, which is tried first: that it serves while some nodes stay down, and that replicas catch up
-//! before any client comes.
+//! before any client comes. Before and after the clients, the cluster must agree at rest.
 
 use crate::claims::stress::Stress;
 use crate::claims::{Part, RECOVERY_ROUNDS};
 use crate::interface::step;
 use crate::progress::driver::{Driver, RequestKind, Timeout, impaired, kept_down};
-use crate::progress::judge::{Replicas, stuck};
+use crate::progress::judge::{Disagreement, Replicas, stuck};
 use crate::progress::{Halt, Stall};
 use crate::{Answer, Id};
 use highwater_invariants::PropertyId;
@@ -22,6 +22,8 @@ pub(in crate::progress) struct Recovery {
     pub target: Option<usize>,
     pub had_too_few_fit: bool,
     pub timeout: Option<Timeout>,
+    /// Whether the last wait for agreement is over.
+    has_rested: bool,
 }
 
 /// The client of [`Recovery::serve`].
@@ -59,12 +61,44 @@ impl Recovery {
             driver.heal()?;
         }
         if driver.claims.catches_up_when_idle
-            && let Some(stall) = self.catch_up(driver)?
+            && let Some(stall) = self.wait_idly(driver, Self::find_lag)?
+        {
+            return Ok(Some(stall));
+        }
+        // The write of recovery would commit the weak ones before it.
+        if simulator.weak.has(step::LEADER_WRITE)
+            && Self::find_disagreement(driver).is_some()
+            && let Some(stall) = self.await_agreement(driver)?
         {
             return Ok(Some(stall));
         }
         self.serve(driver)?;
+        if Self::find_disagreement(driver).is_some() && self.check_end(driver) {
+            if let Some(stall) = self.await_agreement(driver)? {
+                return Ok(Some(stall));
+            }
+            self.has_rested = true;
+            self.serve(driver)?;
+        }
         Ok(None)
+    }
+
+    /// Returns the disagreement that lasts. A cluster that would not even serve has a graver fault or an exemption, so
+    /// that is left to the clients.
+    fn await_agreement(&mut self, driver: &mut Driver<'_>) -> Result<Option<Stall>, Halt> {
+        let stall = self.wait_idly(driver, |_, driver| Self::find_disagreement(driver))?;
+        Ok(stall.filter(|_| driver.dry_run(Self::would_serve) == Some(true)))
+    }
+
+    fn find_disagreement(driver: &Driver<'_>) -> Option<Stall> {
+        Disagreement::find(driver.spec(), driver.world()).map(Stall::AtRest)
+    }
+
+    /// Whether a copy of the cluster serves clients, and its replicas catch up.
+    pub(super) fn would_serve(copy: &mut Driver<'_>) -> Result<bool, Halt> {
+        let mut recovery = Self::default();
+        recovery.serve(copy)?;
+        Ok(recovery.check_end(copy))
     }
 
     /// Begins a phase. Returns the number of rounds that a client would try.
@@ -76,13 +110,16 @@ impl Recovery {
         RECOVERY_ROUNDS + 2 * u64::from(driver.world().shared.clients.writes)
     }
 
-    /// Waits without clients, until no node lacks an entry that another one knows to be committed. Readers of
-    /// committed values need the HW too.
-    fn catch_up(&mut self, driver: &mut Driver<'_>) -> Result<Option<Stall>, Halt> {
+    /// Waits without clients, until `find` finds nothing. Returns what it finds when the time is up.
+    fn wait_idly(
+        &mut self,
+        driver: &mut Driver<'_>,
+        find: fn(&mut Self, &Driver<'_>) -> Option<Stall>,
+    ) -> Result<Option<Stall>, Halt> {
         let mut rounds = self.begin(driver);
         let began = driver.now();
         let mut next_round = began;
-        while let Some(stall) = self.find_lag(driver) {
+        while let Some(stall) = find(self, driver) {
             let now = driver.now();
             if now >= next_round {
                 if rounds == 0 {
@@ -98,6 +135,7 @@ impl Recovery {
         Ok(None)
     }
 
+    /// No node may lack an entry that another one knows to be committed. Readers of committed values need the HW too.
     fn find_lag(&mut self, driver: &Driver<'_>) -> Option<Stall> {
         let simulator = driver.simulator;
         let replicas = Replicas::of(simulator, driver.world());
@@ -149,7 +187,7 @@ impl Recovery {
         }
         let wait = client.next_attempt.saturating_sub(driver.now());
         let client = (client.attempts, client.rounds, client.was_read);
-        driver.end_if_known(&(wait, client, self.target, self.had_too_few_fit))
+        driver.end_if_known(&(wait, client, self.target, self.had_too_few_fit, self.has_rested))
     }
 
     /// Raises the target, and returns whether the cluster has recovered.

@@ -40,9 +40,15 @@ pub(super) fn obeyed(it: &Sighting, node: NodeId, delivery: &Delivery) -> Option
         );
         with_values(Evidence::new("stale-controller-epoch-obeyed", sentence), stale)
     } else if let Some((broker, stale)) = it.of_broker {
-        let sentence = changed!(
-            "{receiver} knew that {broker} has broker epoch {known}, yet let a message from {source} that names broker epoch {epoch}"
-        );
+        let sentence = if it.may_be_stale() {
+            changed!(
+                "{receiver} had shown broker epoch {known} for {broker}, but lost it, and let a message from {source} that names broker epoch {epoch}"
+            )
+        } else {
+            changed!(
+                "{receiver} knew that {broker} has broker epoch {known}, yet let a message from {source} that names broker epoch {epoch}"
+            )
+        };
         with_values(Evidence::new("stale-broker-epoch-obeyed", sentence), stale)
             .with("broker", Fact::Node(broker))
     } else {

@@ -1,0 +1,178 @@
+//! Finds a stale message that acts only later, when a timer of its receiver fires.
+//!
+//! The receiver's timers fire on two copies of the cluster: in one it has got the message, and in the other not. The
+//! message has an effect if only the first copy changes its view. It may well keep a timer from acting, as a sign of life.
+
+use crate::claims::{Part, Spec};
+use crate::world::{Effects, Fence, Host, StaleDelivery, World};
+use crate::{Assignment, Id, LogView};
+use highwater_base::panics::caught;
+use highwater_invariants::distributed::Known;
+use highwater_invariants::{Evidence, Fact};
+
+/// The most timers that fire. Each fires once, but it may set further ones.
+const FIRINGS_MAX: usize = 8;
+
+/// What a timer does only after a stale message.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub(crate) struct LateEffect {
+    from: Id,
+    to: Id,
+    timer: &'static str,
+    change: &'static str,
+}
+
+/// A search checks all stale messages in one of so many runs, because a copy of real code must repeat its node's history.
+/// The number is prime to those by which strategies take turns.
+pub(crate) const ONE_RUN_IN: u64 = 7;
+
+/// Asks a step to keep its node from before a stale message. That node knows this leader epoch.
+#[inline]
+pub(crate) fn fence(spec: Spec<'_>, node: Id, leader_epoch: u32) -> Option<Fence> {
+    let carried = spec.claims.fencing.map(|it| it.carried[usize::from(node == Id::CONTROLLER)]);
+    let is_for_dead_processes = spec.claims.skips_common_late_effects;
+    let is_checked = spec.claims.checks(Part::LateEffects) && spec.claims.has_latest_checks();
+    (is_checked && (carried.is_some() || !is_for_dead_processes)).then_some(Fence {
+        leader_epoch,
+        carried,
+        is_for_dead_processes,
+    })
+}
+
+impl LateEffect {
+    /// That of a step with these effects. `world` is the cluster after it.
+    #[inline]
+    pub(crate) fn of(spec: Spec<'_>, world: &World, effects: &Effects) -> Option<Self> {
+        effects.stale.as_ref()?.late_effect(spec, world, effects.known.as_ref())
+    }
+
+    pub(super) fn evidence(self) -> Evidence {
+        let Self { from, to, timer, change } = self;
+        let words = format!(
+            "{to} knew of a later epoch, yet kept something of a stale message from {from}: if its timer {timer:?} fires \
+             next, it changes {change}, and without that message it does not"
+        );
+        let evidence = Evidence::told("stale-message-acts-later", words);
+        evidence.with("receiver", Fact::Node(to.into())).with("source", Fact::Node(from.into()))
+    }
+}
+
+impl StaleDelivery {
+    /// `known` is what the receiver knew before.
+    #[inline(never)]
+    fn late_effect(
+        &self,
+        spec: Spec<'_>,
+        world: &World,
+        known: Option<&Known>,
+    ) -> Option<LateEffect> {
+        let &Self { from, to, .. } = self;
+        let index = spec.host_index(to);
+        let digest = |host: &Host| host.process.digest(&host.timers);
+        let after = &world.hosts[index];
+        // The digest of real code has only what it shows.
+        let is_ignored = || !spec.role(to).is_replayed && digest(after) == digest(&self.host);
+        if after.timers.set.is_empty() || is_ignored() {
+            return None;
+        }
+        // The node may note a later broker epoch, and act on that.
+        if world
+            .known(spec, to)
+            .zip(known)
+            .is_some_and(|(new, old)| new.epochs.brokers_beyond(&old.epochs).is_some())
+        {
+            return None;
+        }
+        let copy = || {
+            let mut copy = world.clone();
+            // With clocks, the timers of other nodes would have to fire first.
+            copy.shared.paused = spec.all() - [to].into();
+            copy
+        };
+        let mut with = copy();
+        let before = Shown::of(spec, &with, to);
+        // The second copy may have to repeat the node's history, so it waits until the first shows something.
+        let mut fired = Vec::new();
+        let change = loop {
+            let timers = with.hosts[index].timers.set.iter().filter(|it| !fired.contains(&it.name));
+            let timer =
+                timers.min_by_key(|it| it.deadline).filter(|_| fired.len() < FIRINGS_MAX)?.name;
+            fired.push(timer);
+            let after = fire(spec, &mut with, to, timer)?;
+            if after != before {
+                break self.change(&before, &after)?;
+            }
+        };
+        let mut without = copy();
+        without.hosts[index].clone_from(&self.host);
+        let stays = fired
+            .iter()
+            .all(|timer| fire(spec, &mut without, to, timer).is_some_and(|it| it == before));
+        let timer = *fired.last()?;
+        // Otherwise the time may have caused the change.
+        (stays && with.shared.clock(to) == without.shared.clock(to)).then_some(LateEffect {
+            from,
+            to,
+            timer,
+            change,
+        })
+    }
+
+    /// The words for a change that the message must not cause. To campaign or to step down harms nobody.
+    fn change(&self, before: &Shown, after: &Shown) -> Option<&'static str> {
+        match (before, after) {
+            (Shown::Replica(old), Shown::Replica(new)) => {
+                let has_same_log = old.entries.len() == new.entries.len()
+                    && new.has_prefix_of(old, old.entries.len());
+                let changes = [
+                    (!has_same_log, "its log"),
+                    (new.committed != old.committed, "its HW"),
+                    (new.leads && !old.leads, "who leads"),
+                    (new.leads && new.isr != old.isr, "the ISR"),
+                ];
+                changes.into_iter().find_map(|(has_changed, words)| has_changed.then_some(words))
+            }
+            (Shown::Controller(Some(old)), Shown::Controller(Some(new)))
+                if new.leader != old.leader =>
+            {
+                // The message has shown that its sender is alive.
+                let is_elected = new.leader == Some(self.from.into()) && !self.is_of_dead_process;
+                (!is_elected).then_some("who leads")
+            }
+            (Shown::Controller(Some(old)), Shown::Controller(Some(new))) => {
+                (new.isr != old.isr).then_some("the ISR")
+            }
+            _ => None,
+        }
+    }
+}
+
+/// The view of a node.
+#[derive(PartialEq)]
+enum Shown {
+    Replica(LogView),
+    Controller(Option<Assignment>),
+}
+
+impl Shown {
+    fn of(spec: Spec<'_>, world: &World, node: Id) -> Self {
+        match node {
+            Id::CONTROLLER => Self::Controller(world.assignment(spec.simulator)),
+            _ => {
+                Self::Replica(world.log(spec.simulator, node).unwrap_or_default().comparable(&spec))
+            }
+        }
+    }
+}
+
+/// Fires a timer if it is set, and returns the node's view. `None` if the node stops or panics, which a real step reports.
+fn fire(spec: Spec<'_>, copy: &mut World, node: Id, timer: &'static str) -> Option<Shown> {
+    let index = copy.hosts[spec.host_index(node)].timers.position(timer);
+    let step = index.map(|index| copy.timeout(&spec, node, index));
+    let shown = caught(|| {
+        let outcome = step.map(|it| copy.apply(spec.simulator, &it, &mut Effects::default(), None));
+        (copy.runs(node) && !outcome.is_some_and(|it| it.is_halted()))
+            .then(|| Shown::of(spec, copy, node))
+    });
+    shown.ok().flatten()
+}
