@@ -130,6 +130,31 @@ def test_a_wrong_declaration_is_no_violation(changed: Run, misuse: tuple[str, st
     assert MISUSES[misuse] in changed(2, misuse)
 
 
+HANDLER = "    def on_join(self, sender, version, epoch):\n"
+QUEUE = """\
+        self.queue = sender, version, epoch
+        self.set_timer("work", 1)
+    def work(self):
+        (sender, version, epoch), self.queue = self.queue, None
+"""
+QUEUED = (
+    ("{1: 0, 2: 0})", "{1: 0, 2: 0}); self.queue = None"),
+    (HANDLER, HANDLER + QUEUE),
+)
+
+
+@pytest.mark.parametrize(
+    "command",
+    [SEARCH, f"explore --any-network --faults +drop --operations crash=1,decision=4 {ONLY}"],
+)
+def test_a_controller_with_a_queue_is_checked(changed: Run, command: str) -> None:
+    mistake = (" and epoch == self.epochs[sender]", "")
+    assert "VIOLATED" not in changed(3, *QUEUED, command=command)
+    printed = changed(1, *QUEUED, mistake, command=command)
+    assert 'its timer "work" fires next, it changes the ISR' in printed
+    changed(0, *QUEUED, mistake, command=f"replay findings {ONLY}")
+
+
 def test_an_earlier_finding_keeps_its_checks(changed: Run, tmp_path: Path) -> None:
     mistake = ("self.sync()", "pass")
     changed(1, mistake)

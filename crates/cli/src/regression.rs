@@ -195,7 +195,7 @@ impl Regression {
             None if result.is_conclusive => Outcome::Passed,
             None if effort.share == Some(0) => Outcome::Undecided(
                 Cause::Unfinished
-                    .gap("its run no longer fits the code")
+                    .gap("its run no longer fits the code or the checks")
                     .closed_by("omit --similar 0, so that other runs are tried"),
             ),
             None if result.is_cut_short => Outcome::Undecided(

@@ -314,8 +314,8 @@ fn wording(calls: &Calls) -> Vec<(Call, &'static str)> {
 }
 
 /// How the program's library declares the values of an option, if that is known, a reliable controller, and
-/// entries without epochs. Our libraries cannot say that in `calls`, because earlier releases would refuse the fields. So another of their calls
-/// tells them apart.
+/// entries without epochs. Our libraries cannot say that in `calls`, because earlier releases would refuse the fields.
+/// So another of their calls tells them apart.
 fn of_library(calls: &Calls) -> [&'static str; 3] {
     match calls.recovering.map(|it| it.0) {
         Some("Node.is_recovering") => {

@@ -45,7 +45,9 @@ impl Node for Sluggish {
     type Disk = ();
 
     fn start(_: Option<()>, io: &mut Io<Self>) -> Self {
-        TIMERS.into_iter().for_each(|(name, ticks)| io.set_timer(name, ticks));
+        for (name, ticks) in TIMERS {
+            io.set_timer(name, ticks);
+        }
         Self::default()
     }
 
@@ -86,9 +88,13 @@ fn timeout(node: Id, timer: &str) -> Step {
 /// The views of a node after these steps, and after each of its timers.
 fn future(model: &Nodes<Sluggish>, steps: &[Step], node: Id) -> [Visible; 3] {
     let mut run = Run::new(model, 0, Selection::NONE);
-    steps.iter().for_each(|step| _ = run.apply(step));
+    for step in steps {
+        run.apply(step);
+    }
     [None, Some(TIMERS[0].0), Some(TIMERS[1].0)].map(|timer| {
-        timer.iter().for_each(|timer| _ = run.apply(&timeout(node, timer)));
+        if let Some(timer) = timer {
+            run.apply(&timeout(node, timer));
+        }
         run.state().inspect(node, |it| it.visible).unwrap()
     })
 }

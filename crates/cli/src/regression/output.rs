@@ -48,54 +48,51 @@ impl Regression {
                 let remedy = gap.remedy.as_ref().map_or_default(|it| format!("\n  {it}"));
                 format!("{title} violates nothing, but {}{remedy}", gap.words())
             }
-            (Outcome::Outdated(command), (refused, all)) => format!(
-                "{title} violates nothing, but {refused} of its {all} operations no longer fit the code, and the \
-                 file does not say how long a search for it takes.\n  Renew it, or delete it if this finds nothing:\n  {command}"
-            ),
-            (Outcome::Passed, (refused, all)) => {
-                let mut text = format!("{title} is clean in this run");
-                let similar = counted(self.runs, "similar one");
-                if let Some(other) = &self.other_bug {
-                    text += &format!(
-                        ", and {similar} show no bug of its own\n  some fail as {} does, so they count for that test until it passes",
-                        printable(other)
-                    );
-                } else if self.runs > 0 {
-                    text += &format!(", and in {similar}");
-                }
-                match self.at_defaults {
-                    Some((nodes, 0)) => {
-                        text += &format!(
-                            "\n  NOT TRIED with the default of {}; raise --similar",
-                            counted(nodes, "node")
-                        )
-                    }
-                    Some((nodes, runs)) => {
-                        text += &format!(
-                            "\n  {runs} of them had the default of {}, unlike the finding",
-                            counted(nodes, "node")
-                        )
-                    }
-                    None => {}
-                }
-                if refused > 0 {
-                    text += &format!(
-                        "\n  {refused} of its {all} operations are refused, so this run alone shows little"
-                    );
-                }
-                for check in self.not_judged() {
-                    text += &format!("\n  NOT JUDGED in this run: {check}");
-                }
-                if self.searched > 0 {
-                    text += &format!(
-                        "\n  a new search of {} {}",
-                        counted(self.searched, "sequence"),
-                        if self.other_bug.is_some() { "shows none either" } else { "is clean too" }
-                    );
-                }
-                text
+            (Outcome::Outdated(command), (refused, all)) => {
+                let cause = match refused {
+                    0 => "it fails under the checks of its release".into(),
+                    _ => format!("{refused} of its {all} operations no longer fit the code"),
+                };
+                format!(
+                    "{title} violates nothing, but {cause}, and the file does not say how long a search for it \
+                     takes.\n  Renew it, or delete it if this finds nothing:\n  {command}"
+                )
             }
+            (Outcome::Passed, _) => self.extent().join("\n  "),
         }
+    }
+
+    /// The lines that say what a passed test has tried.
+    fn extent(&self) -> Vec<String> {
+        let clean = format!("{} is clean in this run", self.picture.title);
+        let similar = counted(self.runs, "similar one");
+        let mut lines = match &self.other_bug {
+            Some(other) => vec![
+                format!("{clean}, and {similar} show no bug of its own"),
+                format!(
+                    "some fail as {} does, so they count for that test until it passes",
+                    printable(other)
+                ),
+            ],
+            None if self.runs > 0 => vec![format!("{clean}, and in {similar}")],
+            None => vec![clean],
+        };
+        lines.extend(self.at_defaults.map(|(nodes, runs)| match (counted(nodes, "node"), runs) {
+            (nodes, 0) => format!("NOT TRIED with the default of {nodes}; raise --similar"),
+            (nodes, _) => format!("{runs} of them had the default of {nodes}, unlike the finding"),
+        }));
+        if let (refused @ 1.., all) = refused_in(&self.picture) {
+            lines.push(format!(
+                "{refused} of its {all} operations are refused, so this run alone shows little"
+            ));
+        }
+        lines.extend(self.not_judged().iter().map(|it| format!("NOT JUDGED in this run: {it}")));
+        if self.searched > 0 {
+            let result =
+                if self.other_bug.is_some() { "shows none either" } else { "is clean too" };
+            lines.push(format!("a new search of {} {result}", counted(self.searched, "sequence")));
+        }
+        lines
     }
 
     /// The first failing run, and the result of each test.

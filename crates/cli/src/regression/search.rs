@@ -169,14 +169,14 @@ impl<'s> Search<'s> {
         match shown {
             Shown::Nothing => {}
             Shown::OtherBug(bug) => {
-                _ = self.result.other_bug.get_or_insert_with(|| bug.file.clone())
+                _ = self.result.other_bug.get_or_insert_with(|| bug.file.clone());
             }
             Shown::Bug(run) => _ = self.result.violating.get_or_insert(run),
         }
     }
 
-    /// Follows the saved run, and tries runs near the closest one, until there are `all` similar runs. Returns the number
-    /// of steps that the closest one misses.
+    /// Follows the saved run, and tries runs near the closest one, until there are `all` similar runs. Returns the
+    /// number of steps that the closest one misses.
     fn try_runs(&mut self, followed: u64, all: u64) -> Option<usize> {
         let (missed, closest) = self.follow(followed).unzip();
         self.try_similar(closest.as_deref().unwrap_or(&self.scenario.operations), all);

@@ -14,7 +14,8 @@ const SHARED: u64 = 400;
 
 #[derive(Args, Clone, Copy, Debug)]
 pub(crate) struct SimilarOption {
-    /// Let the regression tests share N similar runs; 0 replays only the saved ones [default: 400 for a program, or else 1000 for each test]
+    /// Let the regression tests share N similar runs; 0 replays only the saved ones [default: 400 for a program, or
+    /// else 1000 for each test]
     #[arg(long, value_name = "N", requires = "regression", value_parser = clap::value_parser!(u64).range(0..=1_000_000_000))]
     pub similar: Option<u64>,
 }
@@ -88,7 +89,8 @@ impl Suite<'_> {
         Ok(())
     }
 
-    /// The part of the budget that each test gets, if it shares that. Each gets at least one run, unless the user wants none.
+    /// The part of the budget that each test gets, if it shares that. Each gets at least one run, unless the user wants
+    /// none.
     fn shares(&self, tests: &[&Pending<'_>]) -> Vec<Option<u64>> {
         let is_sharing = tests.iter().map(|it| self.similar.is_some() || it.is_of_program());
         let is_sharing: Vec<_> = is_sharing.collect();

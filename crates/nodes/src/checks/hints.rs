@@ -11,7 +11,8 @@ use highwater_invariants::{Evidence, Fact};
 const ANY_EPOCH: &str = "If the controller may act on this message in any epoch, as on a registration, give the message \
     no epoch.";
 
-const OUT_OF_ORDER: &str = "If your protocol acknowledges writes out of order, beyond a gap in its log: that is not supported.";
+const OUT_OF_ORDER: &str = "If your protocol acknowledges writes out of order, beyond a gap in its log, note that the \
+    checks do not support that.";
 
 /// No gap can precede the first entry.
 fn is_beyond_first_offset(fact: &(&str, Fact)) -> bool {

@@ -1,7 +1,8 @@
 //! Finds a stale message that acts only later, when a timer of its receiver fires.
 //!
 //! The receiver's timers fire on two copies of the cluster: in one it has got the message, and in the other not. The
-//! message has an effect if only the first copy changes its view. It may well keep a timer from acting, as a sign of life.
+//! message has an effect if only the first copy changes its view. It may well keep a timer from acting, as a sign of
+//! life.
 
 use crate::claims::{Part, Spec};
 use crate::world::{Effects, Fence, Host, StaleDelivery, World};
@@ -22,8 +23,8 @@ pub(crate) struct LateEffect {
     change: &'static str,
 }
 
-/// A search checks all stale messages in one of so many runs, because a copy of real code must repeat its node's history.
-/// The number is prime to those by which strategies take turns.
+/// A search checks all stale messages in one of so many runs, because a copy of real code must repeat its node's
+/// history. The number is prime to those by which strategies take turns.
 pub(crate) const ONE_RUN_IN: u64 = 7;
 
 /// Asks a step to keep its node from before a stale message. That node knows this leader epoch.
@@ -49,8 +50,8 @@ impl LateEffect {
     pub(super) fn evidence(self) -> Evidence {
         let Self { from, to, timer, change } = self;
         let words = format!(
-            "{to} knew of a later epoch, yet kept something of a stale message from {from}: if its timer {timer:?} fires \
-             next, it changes {change}, and without that message it does not"
+            "{to} knew of a later epoch, yet kept something of a stale message from {from}: if its timer {timer:?} \
+             fires next, it changes {change}, and without that message it does not"
         );
         let evidence = Evidence::told("stale-message-acts-later", words);
         evidence.with("receiver", Fact::Node(to.into())).with("source", Fact::Node(from.into()))
@@ -165,7 +166,8 @@ impl Shown {
     }
 }
 
-/// Fires a timer if it is set, and returns the node's view. `None` if the node stops or panics, which a real step reports.
+/// Fires a timer if it is set, and returns the node's view. `None` if the node stops or panics, which a real step
+/// reports.
 fn fire(spec: Spec<'_>, copy: &mut World, node: Id, timer: &'static str) -> Option<Shown> {
     let index = copy.hosts[spec.host_index(node)].timers.position(timer);
     let step = index.map(|index| copy.timeout(&spec, node, index));

@@ -61,8 +61,8 @@ pub(super) struct LogWatch {
     pub unlogged: Unlogged,
 }
 
-clone_in_place!(LogWatch: copied { kinds_with_epochs } cloned { logs, checker, awaits_commit, has_latest_checks, reported, checks_applied, applying,
-    electable, further_epochs, weak, of_weak, compared, has_reconfigured, unlogged });
+clone_in_place!(LogWatch: copied { kinds_with_epochs } cloned { logs, checker, awaits_commit, has_latest_checks, reported,
+    checks_applied, applying, electable, further_epochs, weak, of_weak, compared, has_reconfigured, unlogged });
 
 impl LogWatch {
     pub(super) fn new(

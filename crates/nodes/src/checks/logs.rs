@@ -42,7 +42,9 @@ pub(super) struct Logs {
 }
 
 clone_in_place!(Logs:
-    plain { alive, has_truncated, epoch, leader, assignment, serving, has_voters, lacks_epochs, quorum, is_raised_by_follower, exempt, target, revision } copied {} each { replicas } cloned { commits });
+    plain { alive, has_truncated, epoch, leader, assignment, serving, has_voters, lacks_epochs, quorum,
+        is_raised_by_follower, exempt, target, revision }
+    copied {} each { replicas } cloned { commits });
 
 /// The copies that a commit needs, by the view of the last leader. Followers need not show that.
 #[derive(Clone, Copy, Debug)]
@@ -215,8 +217,8 @@ impl Logs {
         }
     }
 
-    /// The commits after `from`, if a follower has made them, and the quorum is known. A leader may raise its HW early and
-    /// hold back its answer, but nothing corrects a follower that does so.
+    /// The commits after `from`, if a follower has made them, and the quorum is known. A leader may raise its HW early
+    /// and hold back its answer, but nothing corrects a follower that does so.
     pub(super) fn commits_of_follower(&mut self, from: Offset) -> Option<Seen> {
         (self.is_raised_by_follower && !self.has_voters).then_some(())?;
         let quorum = match self.quorum {

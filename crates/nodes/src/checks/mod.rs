@@ -79,7 +79,8 @@ pub(crate) struct Checks {
     pub has_hit_controller: bool,
 }
 
-clone_in_place!(Checks: copied {} cloned { log, clients, commits, checks_recovery, checks_late_effects, selection, goals, has_hit_controller });
+clone_in_place!(Checks: copied {} cloned { log, clients, commits, checks_recovery, checks_late_effects, selection,
+    goals, has_hit_controller });
 
 impl Checks {
     pub(crate) fn new(

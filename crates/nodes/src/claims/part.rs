@@ -21,7 +21,8 @@ pub(crate) enum Part {
     DeafLeaders,
     /// Of the claims of progress: service while requests overlap.
     Loads,
-    /// Of `recovery`: without further writes, the leader commits what it has answered, and equal logs give equal voters.
+    /// Of `recovery`: without further writes, the leader commits what it has answered, and equal logs give equal
+    /// voters.
     AgreementAtRest,
     /// Of `stale-epoch-rejection`: a stale message has no effect when its receiver's timers fire.
     LateEffects,

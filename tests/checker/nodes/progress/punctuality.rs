@@ -1,5 +1,6 @@
 //! In the usual recovery, timers are punctual beside a leader, except in the findings of earlier releases.
 
+use crate::support::command::Folder;
 use highwater::run::Scenario;
 use highwater::scenario::ScenarioFile;
 use highwater::{nodes::*, prelude::*};
@@ -104,4 +105,16 @@ fn only_an_earlier_finding_keeps_its_late_timers() {
 
     file["parameters"] = json!({});
     assert!(stalls(&read(&file.to_string())), "a handwritten file");
+}
+
+#[test]
+#[should_panic(expected = "0 passed, 1 failed")]
+fn a_regression_test_has_the_latest_recovery() {
+    let scenario = Scenario::new(model(8, true), Vec::new());
+    let finding = ScenarioFile::new(scenario.clone()).expecting(&scenario.verdict().failures[0]);
+    let mut file = finding.to_value();
+    file["parameters"]["recovery_revision"] = 1.into();
+    let folder = Folder::new();
+    folder.write("old.json", file.to_string());
+    Lab::new().model(model(8, true)).check_regressions(folder.path(""));
 }

@@ -10,7 +10,8 @@ pub struct Decisions {
     named: Vec<(u32, Decision)>,
     /// The latest epoch that the controller has had.
     latest: Option<u32>,
-    /// The broker epochs that the controller has shown, and lost. Those that it keeps would split the states of a proof.
+    /// The broker epochs that the controller has shown, and lost. Those that it keeps would split the states of a
+    /// proof.
     lost: Epochs,
 }
 

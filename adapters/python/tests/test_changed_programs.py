@@ -1,4 +1,4 @@
-"""Regression tests after harmless changes of a program, and beside a second bug."""
+"""Variants of one protocol: harmless changes under regression tests, two bugs, and unusual logs."""
 
 import json
 from collections.abc import Callable
@@ -133,3 +133,22 @@ def test_entries_may_lack_epochs(changed: Run) -> None:
     assert "VIOLATED acked-durability" in changed(1, search, without, loses)
     mixed = ("(1, it)", "(None if it == 1 else 1, it)")
     assert "or to none of them" in changed(2, search, mixed)
+
+
+def test_an_answer_beyond_a_gap_names_that_limit(changed: Run) -> None:
+    early = ("self.store()\n        self.commit()", "len(self.log) > 1 and self.acknowledge(value)")
+    assert "out of order" in changed(1, SEARCH, early)
+    assert "out of order" not in changed(1, SEARCH, SMALL_QUORUM)
+
+
+def test_a_story_gives_a_deposed_leader_no_foreign_isr(changed: Run, tmp_path: Path) -> None:
+    def story(epoch: str) -> str:
+        view = f"Log({epoch}, [(1, it) for it in self.log], self.hw, self.id < 3, [self.id], 2)"
+        old = "Log(1, [(1, it) for it in self.log], self.hw, self.id == 1)"
+        return changed(1, "replay write.json", SMALL_QUORUM, (old, view))
+
+    write = {"op": "write", "node": "node-1", "value": "v1"}
+    scenario = {"format": "highwater-scenario/2", "model": "test", "operations": [write]}
+    (tmp_path / "write.json").write_text(json.dumps(scenario))
+    assert "commits v1 with the ISR node-1" in story("3 - self.id")
+    assert "commits v1;" in story("self.id")
