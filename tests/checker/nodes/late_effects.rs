@@ -85,33 +85,38 @@ fn timeout(node: Id, timer: &str) -> Step {
     Step::Timeout { node, timer: serde_json::from_value(timer.into()).unwrap(), choice: 0 }
 }
 
-/// The views of a node after these steps, and after each of its timers.
-fn future(model: &Nodes<Sluggish>, steps: &[Step], node: Id) -> [Visible; 3] {
+/// The views of a node after these steps, and after each firing in some rounds of its timers.
+fn future(model: &Nodes<Sluggish>, steps: &[Step], node: Id) -> Vec<Visible> {
     let mut run = Run::new(model, 0, Selection::NONE);
     for step in steps {
         run.apply(step);
     }
-    [None, Some(TIMERS[0].0), Some(TIMERS[1].0)].map(|timer| {
-        if let Some(timer) = timer {
-            run.apply(&timeout(node, timer));
-        }
-        run.state().inspect(node, |it| it.visible).unwrap()
-    })
+    let mut views = vec![run.state().inspect(node, |it| it.visible).unwrap()];
+    for (timer, _) in TIMERS.into_iter().cycle().take(16) {
+        run.apply(&timeout(node, timer));
+        views.push(run.state().inspect(node, |it| it.visible).unwrap());
+    }
+    views
 }
 
 /// What the last of these steps, which delivers a stale message, does later.
 fn naive(model: &Nodes<Sluggish>, steps: &[Step], node: Id) -> &'static str {
     let [with, without] = [steps, &steps[..steps.len() - 1]].map(|it| future(model, it, node));
     let now = with[0];
-    match with.iter().position(|&it| it != now) {
-        None if without != with => "keeps a timer from acting",
-        None => "nothing",
-        Some(first) if without[..=first].iter().any(|&it| it != now) => "a change in any case",
-        Some(first) if with[first].epoch > now.epoch || now.leads && !with[first].leads => {
-            "campaigns or steps down"
-        }
-        Some(_) => "violated",
+    let Some(first) = with[..3].iter().position(|&it| it != now) else {
+        return if without[..3] == with[..3] { "nothing" } else { "keeps a timer from acting" };
+    };
+    if without[..=first].iter().any(|&it| it != now) {
+        return "a change in any case";
     }
+    if with[first].epoch > now.epoch || now.leads && !with[first].leads {
+        return "campaigns or steps down";
+    }
+    // The further rounds begin with the first timer again.
+    let mut steps = steps[..steps.len() - 1].to_vec();
+    steps.extend(TIMERS[..first].iter().map(|it| timeout(node, it.0)));
+    let is_reached = |it: &Visible| Visible { epoch: now.epoch, ..*it } == with[first];
+    if future(model, &steps, node).iter().any(is_reached) { "only sooner" } else { "violated" }
 }
 
 #[test]
@@ -152,5 +157,5 @@ fn the_first_violation_is_that_of_a_naive_check() {
             *outcomes.entry(expected).or_insert(0) += 1;
         }
     }
-    assert!(outcomes.len() == 6 && outcomes.values().all(|&it| it >= 50), "{outcomes:?}");
+    assert!(outcomes.len() == 7 && outcomes.values().all(|&it| it >= 50), "{outcomes:?}");
 }

@@ -1,18 +1,22 @@
 //! Finds a stale message that acts only later, when a timer of its receiver fires.
 //!
 //! The receiver's timers fire on two copies of the cluster: in one it has got the message, and in the other not. The
-//! message has an effect if only the first copy changes its view. It may well keep a timer from acting, as a sign of
-//! life.
+//! message has an effect if the first copy makes a change that the second does not make, even later. As a sign of life,
+//! it may well keep a timer from acting.
 
 use crate::claims::{Part, Spec};
 use crate::world::{Effects, Fence, Host, StaleDelivery, World};
 use crate::{Assignment, Id, LogView};
 use highwater_base::panics::caught;
+use highwater_base::sort;
 use highwater_invariants::distributed::Known;
 use highwater_invariants::{Evidence, Fact};
 
 /// The most timers that fire. Each fires once, but it may set further ones.
 const FIRINGS_MAX: usize = 8;
+
+/// The number of further times that each timer fires in the copy without the message.
+const ROUNDS_MAX: usize = 8;
 
 /// What a timer does only after a stale message.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -94,24 +98,24 @@ impl StaleDelivery {
         let before = Shown::of(spec, &with, to);
         // The second copy may have to repeat the node's history, so it waits until the first shows something.
         let mut fired = Vec::new();
-        let change = loop {
-            let timers = with.hosts[index].timers.set.iter().filter(|it| !fired.contains(&it.name));
-            let timer =
-                timers.min_by_key(|it| it.deadline).filter(|_| fired.len() < FIRINGS_MAX)?.name;
+        let (after, timer) = loop {
+            let unfired = timers_of(spec, &with, to).into_iter().find(|it| !fired.contains(it));
+            let timer = unfired.filter(|_| fired.len() < FIRINGS_MAX)?;
             fired.push(timer);
             let after = fire(spec, &mut with, to, timer)?;
             if after != before {
-                break self.change(&before, &after)?;
+                break (after, timer);
             }
         };
+        let change = self.change(&before, &after)?;
         let mut without = copy();
         without.hosts[index].clone_from(&self.host);
         let stays = fired
             .iter()
             .all(|timer| fire(spec, &mut without, to, timer).is_some_and(|it| it == before));
-        let timer = *fired.last()?;
         // Otherwise the time may have caused the change.
-        (stays && with.shared.clock(to) == without.shared.clock(to)).then_some(LateEffect {
+        let is_simultaneous = with.shared.clock(to) == without.shared.clock(to);
+        (stays && is_simultaneous && !reaches(spec, without, to, &after)).then_some(LateEffect {
             from,
             to,
             timer,
@@ -123,10 +127,8 @@ impl StaleDelivery {
     fn change(&self, before: &Shown, after: &Shown) -> Option<&'static str> {
         match (before, after) {
             (Shown::Replica(old), Shown::Replica(new)) => {
-                let has_same_log = old.entries.len() == new.entries.len()
-                    && new.has_prefix_of(old, old.entries.len());
                 let changes = [
-                    (!has_same_log, "its log"),
+                    (!new.has_same_entries(old), "its log"),
                     (new.committed != old.committed, "its HW"),
                     (new.leads && !old.leads, "who leads"),
                     (new.leads && new.isr != old.isr, "the ISR"),
@@ -156,6 +158,21 @@ enum Shown {
 }
 
 impl Shown {
+    /// Whether they have the same log, HW, leader and ISR.
+    fn is_like(&self, other: &Self) -> bool {
+        match (self, other) {
+            (Self::Replica(one), Self::Replica(other)) => {
+                one.has_same_entries(other)
+                    && (one.committed, one.leads, one.isr)
+                        == (other.committed, other.leads, other.isr)
+            }
+            (Self::Controller(Some(one)), Self::Controller(Some(other))) => {
+                (one.leader, one.isr) == (other.leader, other.isr)
+            }
+            _ => false,
+        }
+    }
+
     fn of(spec: Spec<'_>, world: &World, node: Id) -> Self {
         match node {
             Id::CONTROLLER => Self::Controller(world.assignment(spec.simulator)),
@@ -164,6 +181,21 @@ impl Shown {
             }
         }
     }
+}
+
+/// The timers of a node, in the order in which they would fire.
+fn timers_of(spec: Spec<'_>, world: &World, node: Id) -> Vec<&'static str> {
+    let mut timers = world.hosts[spec.host_index(node)].timers.set.to_vec();
+    sort::by_key(&mut timers, |it| it.deadline);
+    timers.into_iter().map(|it| it.name).collect()
+}
+
+/// Whether the node's timers alone lead to this view. A message has then only woken it for work that was due.
+fn reaches(spec: Spec<'_>, mut copy: World, node: Id, goal: &Shown) -> bool {
+    (0..ROUNDS_MAX).any(|_| {
+        let mut timers = timers_of(spec, &copy, node).into_iter();
+        timers.any(|timer| fire(spec, &mut copy, node, timer).is_some_and(|it| it.is_like(goal)))
+    })
 }
 
 /// Fires a timer if it is set, and returns the node's view. `None` if the node stops or panics, which a real step

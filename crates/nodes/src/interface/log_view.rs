@@ -221,6 +221,11 @@ impl LogView {
         self.entries.get(shown.clone()) == Some(&other.entries[shown])
     }
 
+    /// Whether both have the same entries, as far as no snapshot hides them.
+    pub(crate) fn has_same_entries(&self, other: &Self) -> bool {
+        self.entries.len() == other.entries.len() && self.has_prefix_of(other, self.entries.len())
+    }
+
     /// The first index below `end` at which both logs show an entry, and these differ.
     pub(crate) fn first_difference(&self, other: &Self, end: usize) -> Option<usize> {
         let end = end.min(self.entries.len()).min(other.entries.len());

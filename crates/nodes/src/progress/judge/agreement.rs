@@ -79,13 +79,11 @@ impl Disagreement {
         if !shown[0].1.has_other_voters_than(shown[1].1) {
             return None;
         }
-        let has_equal_log =
-            entries.len() == other.entries.len() && log.has_prefix_of(other, entries.len());
         // A change of the voters may take effect only at its commit. It is an entry without a value.
         let (low, high) = (other.committed.min(*committed), other.committed.max(*committed));
         let knows_same_changes =
             || entries[low.entries()..high.entries()].iter().all(|&it| value_in(it).is_some());
-        (has_equal_log && knows_same_changes()).then_some(Self::Voters(shown))
+        (log.has_same_entries(other) && knows_same_changes()).then_some(Self::Voters(shown))
     }
 
     /// The node that a report should follow.
