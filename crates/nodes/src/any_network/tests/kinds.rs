@@ -10,7 +10,8 @@ const OF_STEPS: &str = "
     answered-after-loss answered-before-append applied-hw-decreased committed-twice committed-write-refused
     electable-node-lacks-committed-entry epoch-decreased-in-log no-leader read-not-in-log-order read-not-linearizable
     read-of-unwritten-value readmitted-node-lacks-committed-entry reads-disagree refused-write-took-effect
-    stale-message-acts-later
+    accepted-above-hw accepted-without-isr-member accepted-without-quorum acked-not-in-history committed-without-quorum
+    epoch-and-offset-name-two-entries stale-message-acts-later
     stale-epoch-obeyed uncommitted-entry-applied unwritten-value-committed value-read-twice weak-read-not-committed
     writes-out-of-order wrong-applied-state";
 
