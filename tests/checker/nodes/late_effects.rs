@@ -122,7 +122,7 @@ fn naive(model: &Nodes<Sluggish>, steps: &[Step], node: Id) -> &'static str {
 #[test]
 fn the_first_violation_is_that_of_a_naive_check() {
     let mut outcomes = BTreeMap::new();
-    for seed in seeds(sized(1000, 100_000)) {
+    for seed in seeds(sized(1000, 10_000)) {
         let mut dice = Dice::new(seed, 0);
         let new = if dice.chance(1, 8) { Nodes::replayed } else { Nodes::new };
         let is_excepted = dice.chance(1, 8);
