@@ -5,7 +5,7 @@
 //! it may well keep a timer from acting.
 
 use crate::claims::{Part, Spec};
-use crate::world::{Effects, Fence, Host, StaleDelivery, World};
+use crate::world::{Effects, Fence, StaleDelivery, World};
 use crate::{Assignment, Id, LogView};
 use highwater_base::panics::caught;
 use highwater_base::sort;
@@ -73,10 +73,10 @@ impl StaleDelivery {
     ) -> Option<LateEffect> {
         let &Self { from, to, .. } = self;
         let index = spec.host_index(to);
-        let digest = |host: &Host| host.process.digest(&host.timers);
         let after = &world.hosts[index];
         // The digest of real code has only what it shows.
-        let is_ignored = || !spec.role(to).is_replayed && digest(after) == digest(&self.host);
+        let is_ignored =
+            || !spec.role(to).is_replayed && after.state_digest() == self.host.state_digest();
         if after.timers.set.is_empty() || is_ignored() {
             return None;
         }

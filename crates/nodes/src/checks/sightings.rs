@@ -5,7 +5,7 @@ use crate::world::{Effects, World};
 use crate::{Id, Step};
 use highwater_invariants::distributed::{Known, Sighting, Turn};
 
-/// The node of a step, unless the step touches only the network.
+/// The node of a step, unless the step neither runs its code nor stops it.
 #[inline]
 fn changed_by(step: &Step) -> Option<Id> {
     match step {

@@ -167,10 +167,7 @@ impl<N: Node> Follower<'_, N> {
                 Id::CONTROLLER => (None, world.assignment(simulator)),
                 _ => (world.log(simulator, node), None),
             };
-            let state = |world: &World| {
-                let host = &world.hosts[simulator.host_index(node)];
-                host.process.digest(&host.timers)
-            };
+            let state = |world: &World| world.hosts[simulator.host_index(node)].state_digest();
             let shows = || {
                 after.shared.wire.next_id() != before.shared.wire.next_id()
                     || !effects.answers.is_empty()

@@ -107,7 +107,7 @@ impl World {
                 continue;
             }
             let host = &world.hosts[simulator.host_index(node)];
-            let state = (host.process.digest(&host.timers), world.shared.local(node).nonce);
+            let state = (host.state_digest(), world.shared.local(node).nonce);
             // The digest of real code does not show that its restarts go round in a circle.
             let starts_max = if simulator.replica.is_replayed { 1 } else { u8::MAX.into() };
             if !seen.contains(&state) && seen.len() < starts_max {

@@ -61,14 +61,13 @@ impl World {
     fn encode(&self, reorders: bool, renamed_values: usize, purpose: Purpose, words: &mut Words) {
         let shared = &self.shared;
         let is_renamed = purpose == Purpose::Renamed;
-        let digest = |host: &Host| host.process.digest(&host.timers);
         let mut digests = [0; MAX_NODES + 1];
         for (host_index, host) in self.hosts.iter().enumerate() {
             if is_renamed {
                 // The controller comes after all nodes that are renamed, so its index stays.
-                digests[Id::new(host_index).renamed().index()] = digest(host);
+                digests[Id::new(host_index).renamed().index()] = host.state_digest();
             } else {
-                digests[host_index] = host.digest(digest);
+                digests[host_index] = host.digest(Host::state_digest);
             }
             if purpose == Purpose::Liveness {
                 host.timers.set.iter().for_each(|timer| timer.name.hash(words));
@@ -99,7 +98,7 @@ impl World {
             for id in Id::all(MAX_NODES + 1) {
                 let faults = disks.of(id);
                 if faults > 0 {
-                    sum = sum.wrapping_add(symmetry::digest(&("disk", (id, faults))));
+                    sum = sum.wrapping_add(digest(&("disk", (id, faults))));
                 }
             }
         }

@@ -72,6 +72,12 @@ pub(crate) struct Host {
 clone_in_place!(Host: copied {} cloned { process, timers, down_log });
 
 impl Host {
+    /// The digest of the node, its disk and its timers.
+    #[inline]
+    pub(crate) fn state_digest(&self) -> u128 {
+        self.process.digest(&self.timers)
+    }
+
     /// The node, its disk and its timers, as the `Debug` text of a struct.
     pub(crate) fn fields(&self) -> String {
         let mut timers: Vec<_> = self.timers.set.iter().map(|it| (it.name, it.ticks)).collect();

@@ -28,11 +28,7 @@ impl Commands {
         (bits_of(setup, step) & !self.with_effect != 0).then(|| {
             let host = &world.hosts[setup.host_index(node)];
             // The digest of a program's instance changes with every step.
-            let state = if setup.is_hosted {
-                digest(&host.fields())
-            } else {
-                host.process.digest(&host.timers)
-            };
+            let state = if setup.is_hosted { digest(&host.fields()) } else { host.state_digest() };
             digest(&(state, world.shared.wire.next_id().0))
         })
     }
