@@ -3,6 +3,7 @@
 mod at_rest;
 mod checks;
 mod clocks;
+mod commanded_raft;
 mod contract;
 mod disks;
 mod fencing;

@@ -1,5 +1,6 @@
 //! The laws of `responsive`, on a family of protocols with drawn timers.
 
+mod commands;
 mod family;
 mod gray;
 mod latency;

@@ -9,6 +9,7 @@ use crate::world::setup::Setup;
 #[derive(Clone, Copy)]
 pub(crate) enum Need {
     Reads,
+    Commands,
     CatchUp,
     Latency(u16),
     Claim(Call),
@@ -22,6 +23,7 @@ impl Need {
     pub(crate) fn in_words(self, setup: &Setup) -> String {
         match self {
             Self::Reads => "clients that read".into(),
+            Self::Commands => "nodes that take commands of an operator".into(),
             Self::CatchUp => "replicas that show their logs, and must catch up".into(),
             Self::Latency(ticks) => {
                 format!("{} with at least {ticks} ticks", setup.spelled(Call::LATENCY))
@@ -73,6 +75,9 @@ impl Stress {
             Self::LeaderDies | Self::FollowerDies => {
                 Event::Hit(Target::Leader, NodeFault::Down).lacks_fault(spec)
             }
+            Self::Plan(plan) if plan.has_fault_beyond_command() => {
+                Some("a command may leave too few nodes; put heal after the last command and fault")
+            }
             _ => self.plan()?.events().find_map(|it| it.lacks_fault(spec)),
         }
     }
@@ -109,6 +114,7 @@ impl Event {
                 Some(Need::Controller)
             }
             Self::Read if !spec.has_reads => Some(Need::Reads),
+            Self::Command(_) if spec.ids().all(|it| spec.simulator.actions(it).next().is_none()) => Some(Need::Commands),
             Self::BelowMinimum if !spec.answers_below_minimum() => {
                 Some(Need::ControllerAnd(Call::ANSWERING_EVERY_REQUEST))
             }

@@ -6,7 +6,7 @@ use super::{Latency, Link, NodeFault, Target};
 use highwater_base::text::expected;
 use std::fmt;
 
-const EVENTS_MAX: usize = 8;
+const EVENTS_MAX: usize = 12;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) struct TestPlan {
@@ -28,6 +28,8 @@ pub(crate) enum Event {
     Wait(u8),
     /// The leader gets a write in each of these ticks.
     Writes(u8),
+    /// An operator gives the leader or the controller one of their commands, which this number selects.
+    Command(u8),
     /// Time passes until some node has another role, epoch or ISR.
     Change,
     /// Time passes until there is a new leader.
@@ -128,6 +130,9 @@ impl Event {
                 .map(if name == "wait" { Self::Wait } else { Self::Writes })
                 .map_err(|_| format!("{word:?}: give 0 to 255 ticks"));
         }
+        if let Some(number) = word.strip_prefix("command-") {
+            return number.parse().map(Self::Command).map_err(|_| format!("{word:?}: give a number from 0 to 255"));
+        }
         if let Some(latency) = Latency::parse(word) {
             return latency.map(Self::Latency);
         }
@@ -136,7 +141,7 @@ impl Event {
         }
         named(&Self::NAMED, word).ok_or_else(|| {
             let links = Link::NAMED.map(|it| it.0);
-            let numbered = ["wait-10", "writes-10", "latency-2", "links-2", "jitter-2"];
+            let numbered = ["wait-10", "writes-10", "command-0", "latency-2", "links-2", "jitter-2"];
             let known = Self::NAMED.iter().map(|it| it.0).chain(links).chain(numbered);
             format!("unknown event {word:?}; {}", expected(word, known))
         })
@@ -215,6 +220,14 @@ impl TestPlan {
         self.events.contains(&Some(event))
     }
 
+    /// Whether a fault may outlast a command. The command could then have left too few nodes, by removing a healthy one.
+    pub(super) fn has_fault_beyond_command(self) -> bool {
+        let events: Vec<_> = self.events().collect();
+        let Some(first) = events.iter().position(|it| matches!(it, Event::Command(_))) else { return false };
+        let is_decisive = |it: &&Event| matches!(it, Event::Command(_) | Event::Hit(..) | Event::Cut(_) | Event::Heal | Event::Recover);
+        !matches!(events[first..].iter().rfind(is_decisive), Some(Event::Heal | Event::Recover))
+    }
+
     pub(crate) fn complexity(self) -> u64 {
         self.workload as u64 + self.events().map(Event::complexity).sum::<u64>()
     }
@@ -242,6 +255,7 @@ impl fmt::Display for TestPlan {
             match event {
                 Event::Wait(ticks) => write!(f, "wait-{ticks},")?,
                 Event::Writes(ticks) => write!(f, "writes-{ticks},")?,
+                Event::Command(number) => write!(f, "command-{number},")?,
                 Event::Latency(latency) => write!(f, "{latency},")?,
                 Event::Cut(link) => write!(f, "{},", name(&Link::NAMED, &link))?,
                 _ => write!(f, "{},", name(&Event::NAMED, &event))?,

@@ -28,6 +28,9 @@ const IDLE_PERIOD: u64 = 5;
 /// One in this number of loads has a slow follower, and no other fault.
 const SLOW_PERIOD: u64 = 4;
 
+/// In one of this number of liveness tests, an operator gives a command during an outage.
+const COMMAND_PERIOD: u64 = 4;
+
 /// Of this number of liveness tests, six have a latency.
 const LATENCY_PERIOD: u64 = 11;
 
@@ -98,6 +101,8 @@ fn plan(spec: Spec<'_>, turn: u64, dice: &mut Dice) -> TestPlan {
     } else if is_slow {
         let follower = dice.pick(&[Target::Follower, Target::OtherFollower]);
         vec![Event::Recover, Event::Hit(follower, NodeFault::Slow)]
+    } else if turn % COMMAND_PERIOD == 2 && Event::Command(0).is_possible(spec) {
+        command_in_outage(spec, dice)
     } else {
         events(spec, dice)
     };
@@ -160,6 +165,24 @@ fn outage(spec: Spec<'_>, writes: &[Event], dice: &mut Dice) -> Vec<Event> {
     let fault =
         Event::Hit(Target::Follower, if is_down { NodeFault::Down } else { NodeFault::CutOff });
     [&[Event::Recover, fault, Event::Change], writes, &[Event::Wait(4), Event::Heal]].concat()
+}
+
+/// A node is away while the others get writes and a command. It returns, and may fail again while it catches up.
+fn command_in_outage(spec: Spec<'_>, dice: &mut Dice) -> Vec<Event> {
+    use Event::{Change, Command, Heal, Hit, Recover, Wait, Writes};
+    let follower =
+        |dice: &mut Dice| Hit(Target::Follower, dice.pick(&[NodeFault::Down, NodeFault::CutOff]));
+    let away = if dice.chance(2, 3) { follower(dice) } else { fault(spec, dice) };
+    let [writes, met, missed] = [3..=8, 1..=4, 1..=40].map(|ticks| dice.within(&ticks) as u8);
+    let mut events = vec![Recover, away];
+    events.extend(dice.pick(&[None, None, Some(Change)]));
+    events.extend([Writes(writes), Command(dice.below(256) as u8)]);
+    events.extend(dice.pick(&[None, Some(Wait(met)), Some(Writes(met))]));
+    events.push(Heal);
+    if dice.chance(2, 3) {
+        events.extend([Wait(met), follower(dice), Wait(missed), Heal]);
+    }
+    events
 }
 
 fn workload(spec: Spec<'_>, turn: u64) -> Workload {

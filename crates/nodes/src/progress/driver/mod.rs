@@ -27,6 +27,7 @@ pub(crate) use requests::{RequestKind, RequestOutcome, Sent};
 pub(super) use snapshot::Snapshot;
 pub(crate) use time::Timeout;
 
+use crate::interface::step;
 use crate::claims::stress::{Latency, NodeFault};
 use crate::claims::{Claims, Spec};
 use crate::world::{Effects, Simulator, World};
@@ -184,6 +185,16 @@ impl<'r> Driver<'r> {
         let is_logged = self.state.requests.covers(&self.world().shared.clients);
         assert!(is_logged, "a request is missing in the log");
         Ok(effects)
+    }
+
+    /// Gives the leader or the controller one of their possible commands, which `number` selects.
+    pub(super) fn command(&mut self, number: u8) -> Result<(), Halt> {
+        let mut offered = Vec::new();
+        self.world().offer_kind(self.simulator, step::ACT, &mut offered);
+        let nodes = [self.leader(), Id::CONTROLLER].map(Some);
+        offered.retain(|it| nodes.contains(&it.node()));
+        let Some(index) = usize::from(number).checked_rem(offered.len()) else { return Ok(()) };
+        self.take(offered.swap_remove(index))
     }
 
     /// The node that the controller has elected, or that leads.

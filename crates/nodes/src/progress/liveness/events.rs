@@ -58,6 +58,7 @@ pub(super) fn play(
                     driver.tick(true)?;
                 }
             }
+            Event::Command(number) => driver.command(number)?,
             Event::Change => {
                 await_change(driver, true, |simulator, world| Some(roles(simulator, world)))?;
             }

@@ -113,6 +113,7 @@ impl Executor for Journal<'_> {
             | Step::Resume { .. }
             | Step::Cut { .. }
             | Step::Partition { .. }
+            | Step::Act { .. }
             | Step::Heal => Change::Fault,
             _ if old_role != role || step.node() == Some(Id::CONTROLLER) && effects.has_saved => {
                 Change::Role
