@@ -6,6 +6,7 @@ mod clocks;
 mod commanded_raft;
 mod contract;
 mod disks;
+mod episodes;
 mod fencing;
 mod followers;
 mod late_effects;

@@ -198,7 +198,7 @@ fn model() -> Nodes<Replica> {
         .without_faults([Fault::Crash, Fault::PowerLoss])
 }
 
-/// Whether a search of 1,200 runs has a stale read. It has 11 successions, of which most meet the bug.
+/// Whether a search of 1,200 runs has a stale read.
 fn has_stale_read(model: &Nodes<Replica>, seed: u64) -> bool {
     let options = SequenceOptions { operations: Replica::LENGTHS, ..Default::default() };
     let source = Sequences::usual(model).source(model, &options);

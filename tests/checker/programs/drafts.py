@@ -45,6 +45,7 @@ class TracedOnDisk(Traced):
     def read(self, read: int) -> None:
         self.save([*self.log, self.trace_id])
         self.save(self.log)
+        self.sync()
         super().read(read)
 
 

@@ -1,7 +1,6 @@
 //! Computes the coverage features of a run from its steps and states.
 
 use super::features::{Family, Hits};
-use super::scenes::has_races;
 use crate::checks::summary::{Facts, NodeSummary, Summaries};
 use crate::interface::shape::{mixed, words};
 use crate::world::{Effects, InFlight, Simulator, World};
@@ -205,10 +204,10 @@ impl<'m> Coverage<'m> {
         bits([from.advanced, from.restarted, to.restarted].map(|first| id.0 < first.into()))
     }
 
-    /// A bit for each change of epoch, role or ISR at a message's sender or receiver since it was sent. Always 0 in
-    /// runs that cannot have races.
+    /// A bit for each change of epoch, role or ISR at a message's sender or receiver since it was sent. Only a
+    /// program with a controller needs that guidance, because it has few runs.
     fn outdated(&self, InFlight { id, from, to, .. }: InFlight) -> u64 {
-        if !has_races(self.simulator) {
+        if !(self.simulator.keeps_instances() && self.simulator.controller.is_some()) {
             return 0;
         }
         let [from, to] = [from, to].map(|node| self.nodes[node.index()]);

@@ -16,7 +16,7 @@ pub(super) enum Family {
     Lease,
     /// A kind of input, with the kinds of messages that the node has sent, and the change of its log and its shape.
     Transition,
-    /// For races: the kind of a message that arrived after its sender or receiver had changed its epoch, role or ISR.
+    /// The kind of a message that arrived after its sender or receiver had changed its epoch, role or ISR.
     Stale,
     /// A feature that a program has reported, with the kind of input.
     Reported,

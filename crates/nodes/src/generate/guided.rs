@@ -3,7 +3,7 @@
 use super::Strategy;
 use super::coverage::Coverage;
 use super::features::{Hit, Hits};
-use super::scenes::{Plot, Scenes};
+use super::scenes::{Grammar, Scenes};
 use super::script::{Script, Segment};
 use crate::Step;
 use crate::world::{Simulator, World};
@@ -15,7 +15,7 @@ pub(super) struct GuidedRun<'m> {
     coverage: Coverage<'m>,
     /// Number of segments that have begun. The one after the prefix is new.
     segments: usize,
-    /// Number of scenes that have begun in this segment.
+    /// Number of scenes that had begun before this segment.
     begun: u32,
     /// Minimum number of steps.
     shortest: u32,
@@ -29,10 +29,11 @@ impl<'m> GuidedRun<'m> {
         options: &'m SequenceOptions,
         script: Script,
     ) -> Self {
+        let mut rng = script.rng(0);
         Self {
+            scenes: Scenes::new(simulator, options, Grammar::any(simulator, &mut rng), rng)
+                .of_full_length(),
             script,
-            // Slowdowns delay the long chains of faults that these runs find, but a program has too few other runs.
-            scenes: Scenes::idle(simulator, options).with_slowdowns(simulator.is_hosted),
             coverage: Coverage::new(simulator),
             segments: 0,
             begun: 0,
@@ -60,9 +61,11 @@ impl<'m> GuidedRun<'m> {
             if *segments == script.prefix.len() {
                 self.coverage.end_prefix(world);
             }
-            scenes.interrupt(script.rng(*segments));
+            if *segments > 0 {
+                scenes.branch(world, script.rng(*segments));
+            }
             *segments += 1;
-            self.begun = 0;
+            self.begun = scenes.begun;
         }
         *segments > script.prefix.len()
     }
@@ -74,27 +77,26 @@ impl Strategy for GuidedRun<'_> {
         let Scenes { steps, length, .. } = self.scenes;
         // A run that is nearly over is no use as a prefix.
         let has_features = is_new && steps < length - length / 8;
-        let mut hits = (has_features && self.begun > 0).then_some(&mut self.hits);
+        let mut hits = (has_features && steps > self.script.prefix.last().map_or(0, |it| it.until))
+            .then_some(&mut self.hits);
         if let Some(hits) = &mut hits {
             hits.steps = steps;
             self.coverage.after_step(world, hits);
         }
-        loop {
-            if let Some(step) = self.scenes.play(world) {
-                self.coverage.before_step(world, &step, has_features);
-                return Some(step);
-            }
-            if let Some(hits) = hits.take() {
-                self.coverage.after_scene(world, hits);
-            }
-            // Starting real code takes long, so its runs go through a whole race.
-            let scenes = self.script.new_scenes(self.scenes.plot() != Plot::Splits);
-            let is_done = is_new && self.begun >= scenes && steps >= self.shortest;
-            if is_done || self.scenes.is_over() {
-                break;
-            }
-            self.begun += 1;
-            self.scenes.plan(world, self.coverage.summaries(world));
+        let begun = self.scenes.begun;
+        let step = self.scenes.next(world);
+        let is_between_scenes = self.scenes.begun > begun;
+        if let Some(hits) = hits.filter(|_| is_between_scenes) {
+            self.coverage.after_scene(world, hits);
+        }
+        // The features depend on when each node has changed, also within the prefix.
+        if is_between_scenes {
+            self.coverage.summaries(world);
+        }
+        let has_enough = begun - self.begun >= self.script.new_scenes() && steps >= self.shortest;
+        if let Some(step) = step.filter(|_| !(is_new && is_between_scenes && has_enough)) {
+            self.coverage.before_step(world, &step, has_features);
+            return Some(step);
         }
         self.report.take()?(self.take_hits());
         None

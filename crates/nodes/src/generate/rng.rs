@@ -26,6 +26,12 @@ pub(super) fn pick<'a, T>(rng: &mut Dice, all: &'a [T]) -> Option<&'a T> {
     all.get(rng.below(all.len() as u32) as usize)
 }
 
+/// A random node; `None` if the set is empty.
+#[inline]
+pub(super) fn pick_node(rng: &mut Dice, nodes: Set<Id>) -> Option<Id> {
+    nodes.iter().nth(rng.below(nodes.len() as u32) as usize)
+}
+
 /// Draws the choice of an offered step. Sometimes it also lengthens a wait or delays an I/O error beyond what is
 /// offered: code may compare its clock with any duration, and a step may make any number of writes.
 #[inline]
@@ -46,18 +52,18 @@ pub(super) fn vary(setup: &Setup, world: &World, mut step: Step, rng: &mut Dice)
 }
 
 /// The next timer of these nodes by a true clock. Each may be late by half its length, as timers of elections are.
-/// The timers of 0 ticks of a `slow` node do not fire.
+/// The timers of 0 ticks of `slow` nodes do not fire.
 pub(super) fn next_timer(
     setup: &Setup,
     world: &World,
     nodes: Set<Id>,
-    slow: Option<Id>,
+    slow: Set<Id>,
     rng: &mut Dice,
 ) -> Option<Step> {
     let mut next = None;
     for node in nodes.iter().filter(|&node| world.runs(node)) {
         for (index, timer) in world.hosts[setup.host_index(node)].timers.set.iter().enumerate() {
-            if timer.ticks == 0 && slow == Some(node) || !world.can_fire(setup, node, timer) {
+            if timer.ticks == 0 && slow.contains(&node) || !world.can_fire(setup, node, timer) {
                 continue;
             }
             let due = timer.due + u64::from(rng.below(1 + u32::from(timer.ticks) / 2));

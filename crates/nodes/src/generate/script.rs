@@ -34,9 +34,9 @@ impl Script {
     }
 
     /// The least number of scenes in the new segment.
-    pub(crate) fn new_scenes(&self, is_long: bool) -> u32 {
+    pub(crate) fn new_scenes(&self) -> u32 {
         let is_in_lease = self.prefix.last().is_some_and(|it| it.is_in_lease);
-        (2 + (self.sequence % 3) as u32) * if is_in_lease { 3 } else { 1 + u32::from(is_long) }
+        (2 + (self.sequence % 4) as u32) * if is_in_lease { 2 } else { 1 }
     }
 
     fn author(&self, segment: usize) -> u64 {

@@ -102,9 +102,13 @@ impl<'m> Steps<'m> {
         while let Some(kind) = weighted(&mut self.rng, &weights) {
             let step = match Kind(kind) {
                 step::DELIVER => self.delivery(world),
-                step::TIMEOUT if !self.rng.chance(1, self.early_one_in) => {
-                    next_timer(&self.simulator, world, self.simulator.all(), None, &mut self.rng)
-                }
+                step::TIMEOUT if !self.rng.chance(1, self.early_one_in) => next_timer(
+                    &self.simulator,
+                    world,
+                    self.simulator.all(),
+                    Set::new(),
+                    &mut self.rng,
+                ),
                 kind => self.any(world, kind),
             };
             if step.is_some() {

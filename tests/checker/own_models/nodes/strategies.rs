@@ -110,7 +110,8 @@ fn scenes_obey_lengths_weights_and_faults() {
         for name in ["write", "read", "duplicate", "crash", "power_loss", "lose_disk"] {
             assert!(usual.contains(&name) && !kinds(&all, &[(name, 0)]).contains(&name), "{name}");
         }
-        assert!(!usual.contains(&"drop") && kinds(&all, &[("drop", 9)]).contains(&"drop"));
+        assert!(!usual.contains(&"cut") && kinds(&all, &[("cut", 9)]).contains(&"cut"));
+        assert!(!kinds(&all, &[("drop", 0)]).contains(&"drop"));
         assert!(!kinds(&few, &[]).iter().any(|it| ["duplicate", "power_loss"].contains(it)));
     }
 }
@@ -161,9 +162,10 @@ fn in_most_comebacks_a_node_leads_again() {
 #[test]
 fn bounds_count_only_independent_runs() {
     let model = raft::model();
-    let seen = |profile| search(&model, &usual(&model, profile), 0..100, Stop::AtEnd).tally.seen;
+    // The first runs of a search are all independent.
+    let seen = |profile| search(&model, &usual(&model, profile), 300..400, Stop::AtEnd).tally.seen;
     let mixed = seen("");
-    assert_eq!([&seen("scenes"), &mixed].map(|it| it.independent(100)), [100, 40]);
+    assert_eq!([&seen("scenes"), &mixed].map(|it| it.independent(100)), [100, 60]);
     assert_eq!(seen("guided").unseen(100), None);
     assert_eq!(Seen::try_from(String::from(mixed.clone())), Ok(mixed));
 }

@@ -40,16 +40,16 @@ impl Handover {
     }
 
     /// Up to two steps after which the controller has `to` as leader; `None` if there are none, or it does not show its
-    /// leader. It prefers steps that leave `from` in the ISR.
+    /// leader. It prefers steps that leave the present leader in the ISR.
     pub(super) fn steps(
         &self,
         simulator: Simulator<'_>,
         world: &World,
-        from: Id,
         to: Id,
         rng: &mut Dice,
     ) -> Option<Vec<Step>> {
-        if world.assignment(simulator)?.leader == Some(to.into()) {
+        let leader = world.assignment(simulator)?.leader;
+        if leader == Some(to.into()) {
             return Some(Vec::new());
         }
         let mut with_smaller_isr = None;
@@ -58,7 +58,7 @@ impl Handover {
                 // The search itself reports a panic.
                 Err(_) => return Some(plan),
                 Ok(Some(after)) if after.leader == Some(to.into()) => {
-                    if after.isr.contains(from.into()) {
+                    if leader.is_none_or(|it| after.isr.contains(it)) {
                         return Some(plan);
                     }
                     with_smaller_isr = Some(plan);
@@ -73,23 +73,6 @@ impl Handover {
         let mut commands = plan.iter().filter_map(command);
         self.commands.is_empty() || commands.all(|it| self.commands.contains(it))
     }
-}
-
-/// Up to two steps after which the controller has a later epoch, and a leader and an ISR without `node`.
-pub(super) fn exclusion(
-    simulator: Simulator<'_>,
-    world: &World,
-    node: Id,
-    rng: &mut Dice,
-) -> Option<Vec<Step>> {
-    let before = world.assignment(simulator)?;
-    let excludes = |after: Assignment| {
-        after.epoch > before.epoch && after.leader.is_some() && !after.isr.contains(node.into())
-    };
-    // The search itself reports a panic.
-    drawn(plans(simulator, world, node), rng).find(|plan| {
-        caught(|| assignment_after(simulator, world, plan).is_some_and(excludes)).unwrap_or(true)
-    })
 }
 
 /// The plans in a random order. Only those that are taken use a random number.

@@ -1,289 +1,278 @@
-//! Draws a run as a series of *scenes*. A scene begins with one event, such as a timeout or a crash. Then a subset of
-//! the nodes, the *side*, exchanges messages: until none is left, for a few steps, or until a write is answered. All
-//! other messages, and copies of delivered ones, wait until a later scene delivers them.
+//! Draws a run from a [`grammar`], as a chain of [`episodes`]: some nodes are left behind, the others move on, and then
+//! the first return. The parts are drawn independently, so a search also tries combinations that nobody has listed.
 //!
-//! So one part of the cluster makes progress, while the rest becomes stale.
-//!
-//! A run's [`style`] has a plot: [`splits`], [`stragglers`], [`races`], [`incidents`], [`comebacks`] or
-//! [`successions`]. That draws each scene as a list of moves, and [`play`] turns those into steps. Some runs add
-//! [`strikes`] or [`slowdowns`].
+//! An episode consists of *scenes*. A scene has one of the [`causes`], such as a write or a crash. Then the messages
+//! [`flow`] that no [`holds`] keep back, until the views show one of the [`goals`]. Between two steps, there may be
+//! [`reactions`] to the last one.
 
-mod comebacks;
+mod causes;
+mod endings;
+mod episodes;
+mod flow;
+mod goals;
+mod grammar;
 mod handover;
 mod holds;
-mod incidents;
-mod play;
-mod races;
-mod slowdowns;
-mod splits;
-mod stragglers;
-mod strikes;
+mod parts;
+mod reactions;
 mod style;
-mod successions;
+mod timers;
+mod urges;
+mod watch;
 
-pub(super) use style::{Plot, has_races};
+pub(super) use grammar::{COMEBACKS, Grammar, LEASES, SCENES, STRAGGLERS};
 
 use super::Strategy;
+use super::rng::vary;
 use crate::checks::summary::Summaries;
-use crate::interface::step;
 use crate::world::{Simulator, World};
 use crate::{Action, Id, Request, Step};
-use comebacks::Comeback;
+use episodes::Absence;
+use goals::Pursuit;
+use grammar::Stage;
 use handover::Handover;
 use highwater_base::dice::Dice;
 use highwater_engine::collections::Set;
-use highwater_engine::model::Kind;
+use highwater_engine::model::{Kind, Operation};
 use highwater_engine::search::SequenceOptions;
-use highwater_invariants::{LeaderEpoch, MAX_NODES};
 use highwater_ticks::kernel::MessageId;
-use holds::Holds;
-use races::Race;
-use slowdowns::Slowdown;
-use smallvec::SmallVec;
-use std::collections::VecDeque;
-use stragglers::Stragglers;
-use strikes::Strikes;
+use holds::{Fate, Holds};
+use parts::{Cause, Goal};
 use style::Style;
-use successions::Succession;
+use watch::Watch;
 
-/// Number of steps after which a side stops trying to get a write answered.
-const PROGRESS_MAX: u32 = 150;
+/// Number of episodes without a step after which a run ends. Each tries another style.
+const EMPTY_MAX: u32 = 32;
 
-/// Number of scenes without a step after which a run ends.
-const EMPTY_MAX: u32 = 64;
+/// The quarters of the range of lengths by which a run is shorter than the longest. Episodes need many steps.
+const SHORTER: grammar::Part<u32> = &[(0, 6), (1, 12), (2, 2), (3, 1)];
 
-/// Before a run ends for lack of steps, it tries this number of other styles.
-const RESTYLES: u32 = 16;
-
-/// A part of a scene.
+/// A symbol of the grammar. It is expanded only when its turn comes, and so fits the state of that moment.
 enum Move {
+    Episode,
+    /// Some nodes are left behind; this one first, if it is given.
+    Leave(Option<Id>),
+    /// This number of scenes.
+    Scenes(&'static Stage, Side, u32),
+    Ending,
+    /// All nodes run again, and all links are whole.
+    Repair,
+    /// The held messages are released, except for those of these nodes.
+    Return(Set<Id>),
+    Cause(Cause, Set<Id>),
+    /// A goal for all nodes that are not away; the node is the candidate of an election.
+    Goal(Goal, Option<Id>),
+    Pursue(Pursuit),
     /// Any step of this kind at this node.
     At(Kind, Id),
-    /// An action of this node.
-    Command(Id),
-    /// The side exchanges messages for at most this many steps.
-    Talk(u32),
-    /// The same, with the messages in their order, except for stragglers.
-    Flow(u32),
-    /// The side exchanges messages and fires timers until a write is answered. `write` is the pending one, with its
-    /// node.
-    Progress { steps: u32, write: Option<(Request, Id)> },
-    /// The next timer of the side fires.
-    Timer,
-    /// A timer of this node fires, probably a long one: such timers detect failures.
-    LongTimer(Id),
-    /// Its shortest timer fires: such timers send heartbeats and retries.
-    ShortTimer(Id),
-    /// The slow node has a timeout.
-    TimerOfSlowNode,
-    /// Its work in progress may finish.
-    EndSlowdown,
-    /// These nodes are the side from here on.
-    Side(Set<Id>),
-    /// The side exchanges messages until one of its nodes leads in an epoch after `epoch`.
-    Election { steps: u32, epoch: Option<LeaderEpoch> },
-    /// This message arrives, however late.
-    Late(MessageId),
-    /// All messages in flight are delayed, unless links keep their order.
-    Delay,
-    /// Some held message arrives.
-    Arrival,
-    /// This very step, without a further copy of its message.
+    Deliver(MessageId),
+    Drop(MessageId),
     Exactly(Step),
 }
 
+/// The nodes at which a scene happens.
+#[derive(Clone, Copy)]
+enum Side {
+    Behind,
+    Others,
+}
+
+/// The strategy that draws runs from a grammar.
 pub(super) struct Scenes<'m> {
     simulator: Simulator<'m>,
     options: &'m SequenceOptions,
+    grammar: &'static Grammar,
     rng: Dice,
+    style: Style,
     /// Number of steps so far.
     pub steps: u32,
     /// Number of steps at which the run ends.
     pub length: u32,
-    style: Style,
-    /// The kinds of steps that the user has ruled out, a bit each.
-    forbidden: u32,
-    side: Set<Id>,
-    moves: VecDeque<Move>,
-    /// A message is delayed if its id is below this one, or is in `late`.
-    first_fresh: MessageId,
-    late: Vec<MessageId>,
+    /// Number of scenes that have begun.
+    pub begun: u32,
+    /// What is left of the episode; the next move is the last.
+    moves: Vec<Move>,
+    absence: Absence,
     holds: Holds,
-    race: Race,
-    comeback: Option<Comeback>,
-    succession: Succession,
-    handover: Handover,
-    slowdown: Slowdown,
-    stragglers: Stragglers,
-    strikes: Option<Box<Strikes>>,
+    handover: Option<Handover>,
+    watch: Watch,
+    /// The node whose long timer was the last urge.
+    suspecting: Option<Id>,
+    /// See [`parts::Who::Victim`].
+    victim: Option<Id>,
+    /// See [`Cause::Again`].
+    last_cause: Option<(Cause, Id)>,
     last_action: Option<Action>,
-    /// The node that has taken the last step.
-    active: Id,
-    /// Number of scenes since the last step.
+    /// The last write of this scene, with its node.
+    write: Option<(Request, Id)>,
+    /// Whether some node has had work in progress.
+    has_work: bool,
+    /// Number of episodes since the last step.
     empty: u32,
-    /// Whether the last scene was cut short, directly after a rare step.
-    is_interrupted: bool,
 }
 
 impl<'m> Scenes<'m> {
-    pub(super) fn new(simulator: Simulator<'m>, options: &'m SequenceOptions, rng: Dice) -> Self {
-        let mut scenes = Self::idle(simulator, options);
-        scenes.redraw_style(rng);
-        // Scenes need many steps, so the length comes from the upper half of the range.
+    pub(super) fn new(
+        simulator: Simulator<'m>,
+        options: &'m SequenceOptions,
+        grammar: &'static Grammar,
+        mut rng: Dice,
+    ) -> Self {
+        let style = Style::draw(grammar, &mut rng);
         let (min, max) = (*options.operations.start(), *options.operations.end());
-        scenes.length = scenes.rng.within(&(min.midpoint(max)..=max));
-        if scenes.rng.chance(2, 3) {
-            scenes.moves.push_back(Move::Progress { steps: PROGRESS_MAX, write: None });
+        let quarter = (max - min) / 4;
+        let length = max - quarter * style::draw(SHORTER, &mut rng) - rng.below(quarter);
+        let opening = style.choose(grammar.opening, |_| true, &mut rng);
+        Self {
+            simulator,
+            options,
+            grammar,
+            rng,
+            style,
+            steps: 0,
+            length,
+            begun: 0,
+            moves: opening.map(|it| Move::Goal(it, None)).into_iter().collect(),
+            absence: Absence::default(),
+            holds: Holds::default(),
+            handover: None,
+            watch: Watch::new(),
+            suspecting: None,
+            victim: None,
+            last_cause: None,
+            last_action: None,
+            write: None,
+            has_work: false,
+            empty: 0,
         }
-        scenes
     }
 
-    /// A run in which all scenes have stragglers.
-    pub(crate) fn straggling(
-        simulator: Simulator<'m>,
-        options: &'m SequenceOptions,
-        rng: Dice,
-    ) -> Self {
-        let mut scenes = Self::new(simulator, options, rng);
-        // Its faults are far apart, so a longer run finds more than several short ones.
-        scenes.style.plot = Plot::Stragglers;
-        scenes.length = *options.operations.end();
-        scenes.moves.clear();
-        scenes
+    /// Lets the run be as long as the options allow.
+    pub(super) const fn of_full_length(mut self) -> Self {
+        self.length = *self.options.operations.end();
+        self
     }
 
-    /// A run that ends once a node has led twice.
-    pub(crate) fn coming_back(
-        simulator: Simulator<'m>,
-        options: &'m SequenceOptions,
-        rng: Dice,
-    ) -> Self {
-        let mut scenes = Self::new(simulator, options, rng);
-        scenes.style.plot = Plot::Comebacks;
-        scenes.length = *options.operations.end();
-        scenes
-    }
-
-    /// A run in which leaders are deposed by two elections within one lease.
-    pub(crate) fn succeeding(
-        simulator: Simulator<'m>,
-        options: &'m SequenceOptions,
-        rng: Dice,
-    ) -> Self {
-        let mut scenes = Self::new(simulator, options, rng);
-        scenes.style.plot = Plot::Successions;
-        scenes
-    }
-
-    /// The rest of a run whose last step was at the node `last`. It usually ends the faults that scenes never end.
+    /// The rest of a run whose last step was at the node `last`.
     pub(super) fn continuing(
         simulator: Simulator<'m>,
         options: &'m SequenceOptions,
         last: Option<Id>,
         mut rng: Dice,
     ) -> Self {
-        let begin = if rng.chance(1, 2) { Self::straggling } else { Self::new };
-        let mut scenes = begin(simulator, options, rng);
+        let grammar = Grammar::any(simulator, &mut rng);
+        let mut scenes = Self::new(simulator, options, grammar, rng);
         if let Some(node) = last {
-            scenes.active = node;
-            scenes.is_interrupted = true;
-            let ends = simulator.setup.ids().flat_map(|id| {
-                [step::HEAL, step::RESUME, step::RESTART].map(|it| Move::At(it, id))
-            });
-            scenes.moves = ends.filter(|_| scenes.rng.chance(3, 4)).collect();
+            scenes.watch.active = node;
+            scenes.moves.clear();
+            scenes.strike(grammar::BRANCH, node);
+            if scenes.rng.chance(3, 4) {
+                scenes.plan([Move::Repair]);
+            }
         }
-        scenes.with_slowdowns(true)
+        scenes
     }
 
-    /// A run of maximum length. Call `interrupt` before planning a scene.
-    pub(super) fn idle(simulator: Simulator<'m>, options: &'m SequenceOptions) -> Self {
-        let zero = options.weights.iter().filter(|(_, weight)| *weight == 0);
-        Self {
-            simulator,
-            options,
-            rng: Dice::new(0, 0),
-            steps: 0,
-            length: *options.operations.end(),
-            style: Style::default(),
-            forbidden: zero.map(|(kind, _)| 1 << kind.0).sum(),
-            side: simulator.all(),
-            moves: VecDeque::new(),
-            first_fresh: MessageId(0),
-            late: Vec::new(),
-            holds: Holds::default(),
-            race: Race::default(),
-            comeback: None,
-            succession: Succession::default(),
-            handover: Handover::default(),
-            slowdown: Slowdown::default(),
-            stragglers: Stragglers::default(),
-            strikes: None,
-            last_action: None,
-            active: Id::new(0),
-            empty: 0,
-            is_interrupted: false,
-        }
-    }
-
-    /// Draws a new style for the following scenes.
-    fn redraw_style(&mut self, mut rng: Dice) {
-        self.style = Style::draw(self.simulator, self.options, &mut rng);
+    /// Draws the rest of the run with another RNG and style. It usually begins with a strike at the last step.
+    pub(super) fn branch(&mut self, world: &World, rng: Dice) {
         self.rng = rng;
-    }
-
-    /// Ends the scene, and switches to another RNG. The next scene usually targets the node of the last step.
-    pub(super) fn interrupt(&mut self, rng: Dice) {
-        self.redraw_style(rng);
-        self.moves.clear();
-        self.is_interrupted = self.steps > 0 && self.rng.chance(3, 4);
-    }
-
-    pub(super) const fn plot(&self) -> Plot {
-        self.style.plot
-    }
-
-    /// Draws the next scene.
-    pub(super) fn plan(&mut self, world: &World, summaries: &Summaries) {
-        self.empty += 1;
-        // This style has nothing left to do, but another may.
-        if self.empty >= EMPTY_MAX - RESTYLES {
-            self.redraw_style(self.rng.clone());
+        self.grammar = Grammar::any(self.simulator, &mut self.rng);
+        self.style = Style::draw(self.grammar, &mut self.rng);
+        // Such a step is possible only now.
+        if matches!(self.moves.last(), Some(Move::Exactly(_))) {
+            return;
         }
-        self.consider_ending_slowdown();
-        match self.plot() {
-            Plot::Splits => self.plan_split(world, summaries),
-            Plot::Stragglers => self.plan_straggling(world, summaries),
-            Plot::Races => self.plan_race(world, summaries),
-            Plot::Incidents => self.plan_incident(world, summaries),
-            Plot::Comebacks => self.plan_comeback(world, summaries),
-            Plot::Successions => self.plan_succession(world, summaries),
+        self.react(world);
+        if !self.simulator.is_fifo() && self.rng.chance(1, 2) {
+            let late = world.shared.wire.messages().filter(|_| self.rng.chance(1, 2));
+            late.for_each(|it| self.holds.set_fate(it.id, Fate::Straggles));
+        }
+        if self.rng.chance(1, 2) {
+            self.moves.retain(|it| !matches!(it, Move::Pursue(_)));
+        }
+        if self.rng.chance(3, 4) {
+            self.strike(grammar::BRANCH, self.watch.active);
         }
     }
 
-    /// Whether the run is long enough, or nothing can happen any more.
-    pub(super) const fn is_over(&self) -> bool {
-        self.steps >= self.length || self.empty > EMPTY_MAX
+    /// Each trial of a command costs a program as much as many steps, so most of its runs do without.
+    fn first_handover(&mut self, world: &World) -> Option<Handover> {
+        if !self.simulator.keeps_instances() {
+            return Some(Handover::default());
+        }
+        let is_needed = std::ptr::eq(self.grammar, &raw const COMEBACKS) || self.rng.chance(1, 4);
+        is_needed.then(|| Handover::of_new_cluster(self.simulator, world))
     }
 
-    /// The nodes that consider themselves leaders, by ascending epoch.
-    fn leaders(&self, summaries: &Summaries) -> SmallVec<Id, MAX_NODES> {
-        let nodes = Id::all(self.simulator.nodes);
-        let mut leaders: SmallVec<_, _> = nodes.filter(|&node| summaries.of(node).leads).collect();
-        leaders.sort_unstable_by_key(|&node| (summaries.of(node).epoch, node));
-        leaders
+    /// Notes a step that is about to be taken.
+    fn note(&mut self, world: &World, step: &Step) {
+        self.steps += 1;
+        self.empty = 0;
+        self.watch.before_step(world, step);
+        if let Step::Write { node, value, .. } = *step
+            && self.pending_write(world) != Some(node)
+        {
+            self.write = Some((Request::Write(value), node));
+        }
+    }
+
+    /// Puts these moves before the planned ones.
+    fn plan(&mut self, moves: impl IntoIterator<Item = Move>) {
+        let planned = self.moves.len();
+        self.moves.extend(moves);
+        self.moves[planned..].reverse();
+    }
+
+    /// Whether the user's weights leave a kind of steps in.
+    fn allows(&self, kind: Kind) -> bool {
+        !self.options.weights.contains(&(kind, 0))
+    }
+
+    /// Expands a move into further ones, or into a step.
+    fn play(&mut self, world: &World, planned: Move) -> Option<Step> {
+        match planned {
+            Move::Episode => self.begin_episode(world),
+            Move::Leave(first) => self.leave(world, first),
+            Move::Scenes(stage, side, count) => self.begin_scene(stage, side, count),
+            Move::Ending => self.end_episode(),
+            Move::Repair => self.repair(world),
+            Move::Return(staying) => self.come_back(world, staying),
+            Move::Goal(goal, candidate) => {
+                self.write = None;
+                let pursuit = self.pursuit(goal, self.side(Side::Others), candidate);
+                self.moves.push(Move::Pursue(pursuit));
+            }
+            Move::Cause(cause, side) => {
+                self.watch.unchanged = 0;
+                return self.cause(world, cause, side);
+            }
+            Move::Pursue(pursuit) => return self.pursue(world, pursuit),
+            Move::At(kind, node) => return self.at(world, kind, node),
+            Move::Deliver(id) => return self.delivery(world, id),
+            Move::Drop(id) => return flow::loss(world, id),
+            Move::Exactly(step) => {
+                return step.node().is_none_or(|it| world.runs(it)).then_some(step);
+            }
+        }
+        None
     }
 }
 
 impl Strategy for Scenes<'_> {
     fn next(&mut self, world: &World) -> Option<Step> {
-        if self.steps == 0 && matches!(self.plot(), Plot::Comebacks | Plot::Successions) {
-            self.handover = Handover::of_new_cluster(self.simulator, world);
+        if self.steps == 0 {
+            self.watch.views = Summaries::new(self.simulator, world);
+            self.handover = self.first_handover(world);
         }
-        while !self.is_over() {
-            if let Some(step) = self.play(world) {
-                return Some(step);
+        self.react(world);
+        while self.steps < self.length && self.empty < EMPTY_MAX {
+            let planned = self.moves.pop().unwrap_or(Move::Episode);
+            if let Some(step) = self.play(world, planned)
+                && self.allows(step.kind())
+            {
+                self.note(world, &step);
+                return Some(vary(&self.simulator, world, step, &mut self.rng));
             }
-            self.plan(world, &Summaries::new(self.simulator, world));
         }
         None
     }

@@ -1,112 +1,123 @@
-//! The *style* of a run's scenes: their plot, and the probability of each kind of scene.
+//! The *style* of a run: its habits, and the choices that it leaves out or favours (swarm testing: Groce and others,
+//! ISSTA 2012).
 
-use crate::Fault;
-use crate::generate::steps::WEIGHT_MAX;
-use crate::interface::step::{self, KINDS};
-use crate::world::Simulator;
+use super::grammar::{Grammar, Part};
+use crate::generate::rng::weighted;
+use crate::interface::shape::mixed;
+use crate::interface::step::KINDS;
 use highwater_base::dice::Dice;
 use highwater_engine::model::Kind;
-use highwater_engine::search::SequenceOptions;
+use smallvec::SmallVec;
 
-/// The strategy that draws the scenes.
-#[derive(Clone, Copy, PartialEq, Eq, Default)]
-pub(in crate::generate) enum Plot {
-    /// See [`super::splits`].
-    #[default]
-    Splits,
-    /// See [`super::stragglers`].
-    Stragglers,
-    /// See [`super::races`].
-    Races,
-    /// See [`super::incidents`].
-    Incidents,
-    /// See [`super::comebacks`].
-    Comebacks,
-    /// See [`super::successions`].
-    Successions,
+/// Each choice gets one of a run's factors on its weight. Long chains of one event need the uneven ones.
+const FACTORS: Part<[u8; 8]> =
+    &[([1; 8], 2), ([0, 1, 1, 1, 2, 2, 2, 4], 1), ([0, 0, 0, 1, 1, 1, 4, 8], 1)];
+
+/// A choice for a part of the grammar.
+pub(super) trait Choice: Copy {
+    /// A number that no other choice has.
+    fn key(self) -> u32;
 }
 
-/// A slow search has too few runs to meet a race by chance. In a fast one, splits find the same bugs sooner.
-#[inline]
-pub(in crate::generate) fn has_races(simulator: Simulator<'_>) -> bool {
-    simulator.keeps_instances() && simulator.controller.is_some() && simulator.log.is_some()
+/// Implements [`Choice`] for enums without fields.
+macro_rules! choices {
+    ($first:ty $(, $other:ty)*) => {
+        impl super::style::Choice for $first {
+            fn key(self) -> u32 {
+                const PART: usize = [stringify!($first) $(, stringify!($other))*].len();
+                (PART as u32) << 8 | self as u32
+            }
+        }
+        choices!($($other),*);
+    };
+    () => {};
+}
+pub(super) use choices;
+
+impl Choice for Kind {
+    fn key(self) -> u32 {
+        self.0 as u32
+    }
 }
 
-#[derive(Default)]
+/// A chance of one in this number; of none for 0.
+#[derive(Clone, Copy)]
+pub(super) struct OneIn(u32);
+
+impl OneIn {
+    /// Draws an event that is `times` as likely.
+    #[inline]
+    pub(super) fn happens(self, times: u32, rng: &mut Dice) -> bool {
+        self.0 > 0 && times > 0 && rng.chance(times, self.0)
+    }
+}
+
 pub(super) struct Style {
-    pub plot: Plot,
-    /// The weights of scenes, by the kind of their first step. A delivery stands for late messages, a tick for progress.
-    pub weights: [u32; KINDS],
-    /// Whether each message leaves a copy, which may arrive late.
-    pub keeps_copies: bool,
-    /// A scene delays all messages in flight with probability 1 / `holds_one_in`.
-    pub holds_one_in: u32,
-    /// A scene draws a new side with probability 1 / `splits_one_in`.
-    pub splits_one_in: u32,
-    /// Selects the kinds of messages that straggle most.
-    pub salt: u32,
+    factors: [u8; 8],
+    /// Decides which choice gets which factor.
+    salt: u32,
+    /// That a message straggles, and that a delivered one leaves a copy which does.
+    pub straggling: OneIn,
+    pub copying: OneIn,
+    /// That a straggler arrives after a step of its receiver.
+    pub arriving: OneIn,
+    pub striking: OneIn,
+    /// That a client sends a request after a step.
+    pub requesting: OneIn,
+    /// That a leader gets a read when another has committed more.
+    pub probing: OneIn,
+    /// Whether messages arrive in the order in which they were sent, unless they are held.
+    pub is_in_order: bool,
+    /// Number of timers, writes and commands after which a goal is given up.
+    pub patience: u32,
 }
 
 impl Style {
-    pub(super) fn draw(
-        simulator: Simulator<'_>,
-        options: &SequenceOptions,
-        rng: &mut Dice,
-    ) -> Self {
-        let weights = draw_weights(simulator, options, rng);
-        let keeps_copies = simulator.faults.has(Fault::Duplicate) && rng.chance(1, 4);
-        let holds_one_in = rng.pick(&[1, 2, 4]);
-        let splits_one_in = rng.pick(&[2, 4, 8]);
-        // A race follows its phases, so it would ignore the user's weights.
-        let is_race = has_races(simulator) && options.weights.is_empty() && rng.chance(3, 4);
-        let has_operator = is_race && simulator.ids().any(|it| simulator.actions(it).count() > 0);
-        let plot = match is_race {
-            true if has_operator && rng.chance(2, 5) => Plot::Incidents,
-            true => Plot::Races,
-            false => Plot::Splits,
-        };
-        let keeps_copies = keeps_copies && !is_race;
+    pub(super) fn draw(grammar: &Grammar, rng: &mut Dice) -> Self {
+        let copying = draw(grammar.copies, rng);
+        // Copies do most harm to requests that nodes pass on.
+        let requesting = if copying == 1 { 8 } else { rng.pick(&[0, 0, 24, 8]) };
         Self {
-            plot,
-            weights,
-            keeps_copies,
-            holds_one_in,
-            splits_one_in,
-            salt: rng.clone().below(u32::MAX),
+            factors: draw(FACTORS, rng),
+            salt: rng.below(u32::MAX),
+            straggling: OneIn(draw(grammar.stragglers, rng)),
+            copying: OneIn(copying),
+            arriving: OneIn(draw(grammar.arrivals, rng)),
+            striking: OneIn(draw(grammar.strikes, rng)),
+            requesting: OneIn(requesting),
+            probing: OneIn(draw(&[(0, 1), (1, 12), (2, 5)], rng)),
+            is_in_order: rng.chance(1, 7),
+            patience: draw(&[(4, 6), (8, 4), (16, 1)], rng),
         }
+    }
+
+    /// Whether this style favours a kind of messages. So rare kinds straggle too.
+    pub(super) fn favours(&self, kind_of_message: u32) -> bool {
+        mixed(u64::from(kind_of_message ^ self.salt)) >> 62 == 0
+    }
+
+    /// One of the possible choices. If the style leaves them all out, it is ignored.
+    pub(super) fn choose<T: Choice>(
+        &self,
+        part: &[(T, u32)],
+        is_possible: impl Fn(T) -> bool,
+        rng: &mut Dice,
+    ) -> Option<T> {
+        let plain: SmallVec<_, KINDS> =
+            part.iter().map(|&(it, weight)| weight * u32::from(is_possible(it))).collect();
+        let styled: SmallVec<_, KINDS> =
+            part.iter().zip(&plain).map(|(it, weight)| weight * self.factor(it.0.key())).collect();
+        Some(part[weighted(rng, &styled).or_else(|| weighted(rng, &plain))?].0)
+    }
+
+    /// A choice has the same factor wherever it occurs.
+    fn factor(&self, key: u32) -> u32 {
+        self.factors[(mixed(u64::from(self.salt) << 32 | u64::from(key)) >> 61) as usize].into()
     }
 }
 
-/// Leaves out some kinds of scenes, and favours others (swarm testing).
-fn draw_weights(
-    simulator: Simulator<'_>,
-    options: &SequenceOptions,
-    rng: &mut Dice,
-) -> [u32; KINDS] {
-    let setup = simulator.setup;
-    let mut weights = [0; KINDS];
-    let stops = [Fault::Crash, Fault::PowerLoss, Fault::LoseDisk].map(|it| setup.faults.has(it));
-    let of_stop = 6 / stops.iter().filter(|&&it| it).count().max(1) as u32;
-    let usual = [
-        (step::DELIVER, 6),
-        (step::TIMEOUT, 6),
-        (step::TICK, 6),
-        (step::WRITE, 6 * u32::from(setup.has_writes)),
-        (step::READ, 6 * u32::from(setup.has_reads)),
-        (step::ACT, 6 * u32::from(setup.ids().any(|it| !setup.role(it).actions.is_empty()))),
-        (step::CRASH, of_stop * u32::from(stops[0])),
-        (step::POWER_LOSS, of_stop * u32::from(stops[1])),
-        (step::LOSE_DISK, of_stop * u32::from(stops[2])),
-    ];
-    for (kind, weight) in usual {
-        weights[kind.0] = weight * rng.pick(&[0, 1, 2, 4]);
-    }
-    for kind in step::OPTIONAL.filter(|&kind| simulator.declares(Kind(kind))) {
-        weights[kind] = rng.pick(&[0, 0, 3, 12]);
-    }
-    weights[step::DELIVER.0] += 6;
-    for &(kind, weight) in &options.weights {
-        weights[kind.0] = weight.min(WEIGHT_MAX);
-    }
-    weights
+/// Draws by the weights alone.
+pub(super) fn draw<T: Copy>(part: &[(T, u32)], rng: &mut Dice) -> T {
+    let weights: SmallVec<_, 8> = part.iter().map(|it| it.1).collect();
+    part[weighted(rng, &weights).expect("some weight is positive")].0
 }
