@@ -6,7 +6,6 @@ use crate::interface::shape::{mixed, words};
 use crate::world::{Effects, InFlight, Simulator, World};
 use crate::{Answer, Id, Step};
 use highwater_base::panics::caught;
-use highwater_engine::collections::Set;
 use highwater_engine::model::Operation;
 use highwater_invariants::{LeaderEpoch, MAX_NODES};
 
@@ -14,10 +13,6 @@ use highwater_invariants::{LeaderEpoch, MAX_NODES};
 pub(super) struct Coverage<'m> {
     simulator: Simulator<'m>,
     summaries: Summaries,
-    /// The nodes whose summary may be out of date.
-    changed: Set<Id>,
-    /// The next message id at the last update of `summaries`.
-    looked: u32,
     nodes: [Watched; MAX_NODES + 1],
     /// For each link, the next message id at its last delivery.
     arrived: [[u32; MAX_NODES + 1]; MAX_NODES + 1],
@@ -33,8 +28,6 @@ struct Watched {
     restarted: u32,
     advanced: u32,
     sent: u32,
-    /// A lower bound for the ids of the messages of its latest epoch.
-    settled: u32,
     /// The next message id at the last change of its role or ISR.
     regrouped: u32,
     /// If its epoch has decreased: the lost epoch, and the range of message ids that it sent in that epoch.
@@ -55,40 +48,35 @@ impl<'m> Coverage<'m> {
         Self {
             simulator,
             summaries: Summaries::default(),
-            changed: simulator.all(),
-            looked: 0,
             nodes: Default::default(),
             arrived: Default::default(),
             input: None,
         }
     }
 
-    /// Brings the summaries up to date, and returns them.
-    pub(super) fn summaries(&mut self, world: &World) -> &Summaries {
-        for node in std::mem::take(&mut self.changed) - [Id::CONTROLLER].into() {
-            let summary = NodeSummary::of_node(self.simulator, world, node);
-            let before = self.summaries.of(node);
-            let watched = &mut self.nodes[node.index()];
+    /// Takes the views after a step, and adds its features if it is new.
+    pub(super) fn after_step(&mut self, world: &World, views: &Summaries, hits: &mut Hits) {
+        if let Some(input) = self.input.take() {
+            self.add_transition(world, input, views, hits);
+        }
+        for (index, after) in views.all().iter().enumerate() {
+            let node = Id::new(index);
+            let (before, watched) = (self.summaries.of(node), &mut self.nodes[index]);
             // A damaged disk may forget anything.
-            if summary.epoch < before.epoch && !world.shared.damaged().contains(&node) {
-                watched.forgotten = (before.epoch, watched.settled, watched.sent);
-            } else if summary.epoch > before.epoch {
-                watched.settled = self.looked;
+            if after.epoch < before.epoch && !world.shared.damaged().contains(&node) {
+                watched.forgotten = (before.epoch, watched.advanced, watched.sent);
             }
-            if summary.epoch != before.epoch {
+            if after.epoch != before.epoch {
                 watched.advanced = watched.sent;
             }
-            if (summary.leads, summary.isr) != (before.leads, before.isr) {
+            if (after.leads, after.isr) != (before.leads, before.isr) {
                 watched.regrouped = watched.sent;
             }
-            self.summaries.set(node, summary);
         }
-        self.looked = world.shared.wire.next_id().0 as u32;
-        &self.summaries
+        self.summaries.clone_from(views);
     }
 
-    pub(crate) fn end_prefix(&mut self, world: &World) {
-        self.summaries(world);
+    pub(super) fn end_prefix(&mut self, world: &World) {
         for node in self.simulator.all() {
             self.nodes[node.index()].shape = self.shape(world, node);
         }
@@ -104,18 +92,9 @@ impl<'m> Coverage<'m> {
     pub(super) fn before_step(&mut self, world: &World, step: &Step, is_new: bool) {
         let simulator = self.simulator;
         let wire = &world.shared.wire;
-        // An ISR can change and change back within one scene of the prefix.
-        if simulator.keeps_instances() {
-            self.summaries(world);
-        }
-        // Without logs, a node's summary depends on the answers of others.
-        if simulator.log.is_none() || world.simulation.is_some() {
-            self.changed = simulator.all();
-        }
         let node = step.node().filter(|_| !matches!(step, Step::Duplicate { .. }));
         let Some(node) = node else { return };
         let next = wire.next_id().0 as u32;
-        self.changed.insert(node);
         self.nodes[node.index()].sent = next;
         let mut staleness = 0;
         let mut outdated = 0;
@@ -138,13 +117,9 @@ impl<'m> Coverage<'m> {
         self.input = is_new.then_some(Input { node, kind, staleness, outdated });
     }
 
-    /// Adds the features of the last step.
-    pub(crate) fn after_step(&mut self, world: &World, hits: &mut Hits) {
-        let Some(Input { node, kind: input, staleness, outdated }) = self.input.take() else {
-            return;
-        };
-        let before = self.summaries.of(node);
-        let after = self.summaries(world).of(node);
+    fn add_transition(&mut self, world: &World, input: Input, views: &Summaries, hits: &mut Hits) {
+        let Input { node, kind: input, staleness, outdated } = input;
+        let (before, after) = (self.summaries.of(node), views.of(node));
         let wire = &world.shared.wire;
         let shape = self.shape(world, node);
         let watched = &mut self.nodes[node.index()];
@@ -158,7 +133,7 @@ impl<'m> Coverage<'m> {
         {
             hits.add(Family::Reported, &[input, feature]);
             if self.simulator.declared.situations.iter().any(|&(it, _)| it == feature) {
-                let all = self.summaries.all();
+                let all = views.all();
                 let committed = all.iter().map(|it| it.committed).max().unwrap_or(0);
                 let state = bits([committed > 0, all.iter().any(|it| it.entries > committed)]);
                 hits.add(Family::Goal, &[feature, state, self.simulator.nodes as u64]);
@@ -173,10 +148,10 @@ impl<'m> Coverage<'m> {
     }
 
     /// Adds the features of the state after a scene.
-    pub(crate) fn after_scene(&mut self, world: &World, hits: &mut Hits) {
-        let facts = self.summaries(world).facts().coarse();
+    pub(super) fn after_scene(&self, world: &World, hits: &mut Hits) {
+        let Self { simulator, summaries, .. } = self;
+        let facts = summaries.facts().coarse();
         let wire = &world.shared.wire;
-        let Self { simulator, summaries, .. } = &*self;
         if summaries.all().iter().any(|it| !it.voters.is_empty()) {
             add_voters(summaries, facts, hits);
         }

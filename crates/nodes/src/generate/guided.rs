@@ -77,21 +77,14 @@ impl Strategy for GuidedRun<'_> {
         let Scenes { steps, length, .. } = self.scenes;
         // A run that is nearly over is no use as a prefix.
         let has_features = is_new && steps < length - length / 8;
-        let mut hits = (has_features && steps > self.script.prefix.last().map_or(0, |it| it.until))
-            .then_some(&mut self.hits);
-        if let Some(hits) = &mut hits {
-            hits.steps = steps;
-            self.coverage.after_step(world, hits);
-        }
+        self.hits.steps = steps;
+        self.coverage.after_step(world, self.scenes.observe(world), &mut self.hits);
         let begun = self.scenes.begun;
         let step = self.scenes.next(world);
         let is_between_scenes = self.scenes.begun > begun;
-        if let Some(hits) = hits.filter(|_| is_between_scenes) {
-            self.coverage.after_scene(world, hits);
-        }
-        // The features depend on when each node has changed, also within the prefix.
-        if is_between_scenes {
-            self.coverage.summaries(world);
+        let is_past_prefix = steps > self.script.prefix.last().map_or(0, |it| it.until);
+        if is_between_scenes && has_features && is_past_prefix {
+            self.coverage.after_scene(world, &mut self.hits);
         }
         let has_enough = begun - self.begun >= self.script.new_scenes() && steps >= self.shortest;
         if let Some(step) = step.filter(|_| !(is_new && is_between_scenes && has_enough)) {

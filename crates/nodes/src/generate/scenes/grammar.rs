@@ -54,6 +54,10 @@ pub(in crate::generate) struct Grammar {
     pub(super) arrivals: Part<u32>,
     /// One in this number of saves is followed by a strike; 0 for none. Rarer changes get more.
     pub(super) strikes: Part<u32>,
+    /// In one in this number of a program's runs, trials show how its controller elects a chosen node.
+    pub(super) trials: u32,
+    /// Whether a model without leases gets [`SCENES`] instead.
+    needs_leases: bool,
 }
 
 impl Grammar {
@@ -65,7 +69,7 @@ impl Grammar {
     /// This one, unless it is about leases, and the model can have none.
     pub(in crate::generate) fn or_usual(&'static self, simulator: Simulator<'_>) -> &'static Self {
         let has_leases = simulator.has_reads && simulator.drift().is_some();
-        if has_leases || !std::ptr::eq(self, &raw const LEASES) { self } else { &SCENES }
+        if self.needs_leases && !has_leases { &SCENES } else { self }
     }
 }
 
@@ -123,6 +127,8 @@ pub(in crate::generate) static SCENES: Grammar = Grammar {
     copies: &[(0, 12), (1, 3), (4, 1)],
     arrivals: &[(4, 3), (8, 5), (24, 6)],
     strikes: &[(0, 6), (64, 7), (16, 12)],
+    trials: 4,
+    needs_leases: false,
 };
 
 /// The cluster mostly works, and single messages arrive at the worst moment.
@@ -174,6 +180,7 @@ pub(in crate::generate) static COMEBACKS: Grammar = Grammar {
     stragglers: &[(0, 1)],
     copies: &[(0, 12), (4, 1)],
     strikes: &[(0, 2), (64, 1)],
+    trials: 1,
     ..SCENES
 };
 
@@ -203,6 +210,7 @@ pub(in crate::generate) static LEASES: Grammar = Grammar {
     stragglers: &[(0, 1)],
     copies: &[(0, 1)],
     strikes: &[(0, 1)],
+    needs_leases: true,
     ..SCENES
 };
 

@@ -195,13 +195,22 @@ impl<'m> Scenes<'m> {
         }
     }
 
+    /// Reacts to the last step, unless that is done. Returns the views after it.
+    pub(super) fn observe(&mut self, world: &World) -> &Summaries {
+        if self.watch.views.all().is_empty() {
+            self.watch.views = Summaries::new(self.simulator, world);
+            self.handover = self.first_handover(world);
+        }
+        self.react(world);
+        &self.watch.views
+    }
+
     /// Each trial of a command costs a program as much as many steps, so most of its runs do without.
     fn first_handover(&mut self, world: &World) -> Option<Handover> {
         if !self.simulator.keeps_instances() {
             return Some(Handover::default());
         }
-        let is_needed = std::ptr::eq(self.grammar, &raw const COMEBACKS) || self.rng.chance(1, 4);
-        is_needed.then(|| Handover::of_new_cluster(self.simulator, world))
+        self.rng.chance(1, self.grammar.trials).then(|| Handover::of_new_cluster(self.simulator, world))
     }
 
     /// Notes a step that is about to be taken.
@@ -260,11 +269,7 @@ impl<'m> Scenes<'m> {
 
 impl Strategy for Scenes<'_> {
     fn next(&mut self, world: &World) -> Option<Step> {
-        if self.steps == 0 {
-            self.watch.views = Summaries::new(self.simulator, world);
-            self.handover = self.first_handover(world);
-        }
-        self.react(world);
+        self.observe(world);
         while self.steps < self.length && self.empty < EMPTY_MAX {
             let planned = self.moves.pop().unwrap_or(Move::Episode);
             if let Some(step) = self.play(world, planned)
