@@ -31,8 +31,7 @@ impl<'m> GuidedRun<'m> {
     ) -> Self {
         let mut rng = script.rng(0);
         Self {
-            scenes: Scenes::new(simulator, options, Grammar::any(simulator, &mut rng), rng)
-                .of_full_length(),
+            scenes: Scenes::new(simulator, options, Grammar::any(&mut rng), rng).of_full_length(),
             script,
             coverage: Coverage::new(simulator),
             segments: 0,

@@ -1,6 +1,6 @@
 //! Which strategy draws which run of a search.
 
-use super::scenes::{COMEBACKS, Grammar, LEASES, SCENES, STRAGGLERS};
+use super::scenes::{COMEBACKS, Grammar, READS, SCENES, STRAGGLERS};
 use crate::world::Simulator;
 use highwater_engine::search::SequenceOptions;
 
@@ -23,7 +23,7 @@ const STRATEGIES: [(&str, Turn); 6] = [
     ("scenes", Turn::Scenes(&SCENES)),
     ("stragglers", Turn::Scenes(&STRAGGLERS)),
     ("comebacks", Turn::Scenes(&COMEBACKS)),
-    ("leases", Turn::Scenes(&LEASES)),
+    ("reads", Turn::Scenes(&READS)),
     ("steps", Turn::Steps),
     ("guided", Turn::Guided),
 ];
@@ -40,9 +40,9 @@ pub(super) struct Shares([Row; 2]);
 
 #[rustfmt::skip]
 const WITHOUT_CONTROLLER: Shares = Shares([
-    // scenes, stragglers, comebacks, leases, steps, guided
-    [  55,     20,         10,        5,      10,    0],
-    [  24,     12,         9,         7,      8,     40],
+    // scenes, stragglers, comebacks, reads,  steps, guided
+    [  50,     20,         10,        10,     10,    0],
+    [  22,     12,         10,        9,      7,     40],
 ]);
 
 /// Late decisions and reports cause most bugs between nodes and a controller.

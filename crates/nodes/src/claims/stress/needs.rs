@@ -114,7 +114,11 @@ impl Event {
                 Some(Need::Controller)
             }
             Self::Read if !spec.has_reads => Some(Need::Reads),
-            Self::Command(_) if spec.ids().all(|it| spec.simulator.actions(it).next().is_none()) => Some(Need::Commands),
+            Self::Command(_)
+                if spec.ids().all(|it| spec.simulator.actions(it).next().is_none()) =>
+            {
+                Some(Need::Commands)
+            }
             Self::BelowMinimum if !spec.answers_below_minimum() => {
                 Some(Need::ControllerAnd(Call::ANSWERING_EVERY_REQUEST))
             }

@@ -131,7 +131,10 @@ impl Event {
                 .map_err(|_| format!("{word:?}: give 0 to 255 ticks"));
         }
         if let Some(number) = word.strip_prefix("command-") {
-            return number.parse().map(Self::Command).map_err(|_| format!("{word:?}: give a number from 0 to 255"));
+            return number
+                .parse()
+                .map(Self::Command)
+                .map_err(|_| format!("{word:?}: give a number from 0 to 255"));
         }
         if let Some(latency) = Latency::parse(word) {
             return latency.map(Self::Latency);
@@ -141,7 +144,8 @@ impl Event {
         }
         named(&Self::NAMED, word).ok_or_else(|| {
             let links = Link::NAMED.map(|it| it.0);
-            let numbered = ["wait-10", "writes-10", "command-0", "latency-2", "links-2", "jitter-2"];
+            let numbered =
+                ["wait-10", "writes-10", "command-0", "latency-2", "links-2", "jitter-2"];
             let known = Self::NAMED.iter().map(|it| it.0).chain(links).chain(numbered);
             format!("unknown event {word:?}; {}", expected(word, known))
         })
@@ -223,8 +227,15 @@ impl TestPlan {
     /// Whether a fault may outlast a command. The command could then have left too few nodes, by removing a healthy one.
     pub(super) fn has_fault_beyond_command(self) -> bool {
         let events: Vec<_> = self.events().collect();
-        let Some(first) = events.iter().position(|it| matches!(it, Event::Command(_))) else { return false };
-        let is_decisive = |it: &&Event| matches!(it, Event::Command(_) | Event::Hit(..) | Event::Cut(_) | Event::Heal | Event::Recover);
+        let Some(first) = events.iter().position(|it| matches!(it, Event::Command(_))) else {
+            return false;
+        };
+        let is_decisive = |it: &&Event| {
+            matches!(
+                it,
+                Event::Command(_) | Event::Hit(..) | Event::Cut(_) | Event::Heal | Event::Recover
+            )
+        };
         !matches!(events[first..].iter().rfind(is_decisive), Some(Event::Heal | Event::Recover))
     }
 

@@ -59,7 +59,7 @@ impl Scenes<'_> {
 
     /// The nodes among these that take commands.
     fn commanded(&self, nodes: Set<Id>) -> Set<Id> {
-        // An operator does not know that the leader is behind.
+        // An operator does not know that the leader is behind. Only a single node is meant literally.
         let leader = self.watch.leader(self.simulator.all()).filter(|_| nodes.len() > 1);
         nodes
             .iter()
@@ -115,8 +115,7 @@ impl Scenes<'_> {
             Cause::Suspicion => self.long_timer(world, node),
             Cause::Command => self.command(node).filter(|_| world.runs(node)),
             Cause::Restart => {
-                self.plan([Move::At(step::RESTART, node)]);
-                self.plan_stop(world, node);
+                self.plan([Move::Stop(node), Move::At(step::RESTART, node)]);
                 None
             }
             Cause::Unprompted | Cause::Tick | Cause::Straggler | Cause::Again => None,

@@ -24,21 +24,25 @@ impl Scenes<'_> {
         if ending == Some(Ending::StaysAway) {
             return self.plan([unaware]);
         }
-        let reunion = self.choose_goal(self.grammar.reunion, self.simulator.all());
-        self.plan([Move::Return(Set::new()), Move::Goal(reunion, None)]);
-        // Each plan goes before the earlier ones.
+        let mut moves = vec![Move::Repair, unaware];
         if ending == Some(Ending::Leads) {
             // Its company learns of the others' log, so all that it remembers of them is wrong.
             let alone: Set<Id> = candidate.into_iter().collect();
-            let unheard = if self.rng.chance(1, 2) { alone } else { Set::new() };
-            let second_term = self.scenes_of(&grammar::SECOND_TERM, Side::Others);
-            let company = if self.rng.chance(1, 4) { Set::new() } else { behind - alone };
-            self.plan([Move::Return(company), Move::Goal(Goal::Election, candidate), second_term]);
             if self.rng.chance(3, 4) {
-                self.plan([Move::Return(unheard), Move::Goal(Goal::CatchUp, None)]);
+                let unheard = if self.rng.chance(1, 2) { alone } else { Set::new() };
+                moves.extend([Move::Return(unheard), Move::Goal(Goal::CatchUp, None)]);
             }
+            let company = if self.rng.chance(1, 4) { Set::new() } else { behind - alone };
+            let second_term = self.scenes_of(&grammar::SECOND_TERM, Side::Others);
+            moves.extend([
+                Move::Return(company),
+                Move::Goal(Goal::Election, candidate),
+                second_term,
+            ]);
         }
-        self.plan([Move::Repair, unaware]);
+        let reunion = self.choose_goal(self.grammar.reunion, self.simulator.all());
+        moves.extend([Move::Return(Set::new()), Move::Goal(reunion, None)]);
+        self.plan(moves);
     }
 
     pub(super) fn repair(&mut self, world: &World) {

@@ -65,16 +65,13 @@ impl Scenes<'_> {
         ]);
     }
 
-    pub(super) fn leave(&mut self, world: &World, first: Option<Id>) {
+    pub(super) fn leave(&mut self, first: Option<Id>) {
         let (grammar, all) = (self.grammar, self.simulator.all());
         let first = first.or_else(|| self.choose_node(grammar.who, self.side(Side::Others)));
         let first = first.unwrap_or(self.watch.active);
         let behind = self.with_company(first);
         (self.absence.first, self.absence.behind) = (Some(first), behind);
         self.note_victim(first);
-        let alone = self.scenes_of(&grammar.alone, Side::Behind);
-        let onward = self.scenes_of(&grammar.onward, Side::Others);
-        self.plan([onward, Move::Ending]);
 
         // Nodes that have no others to part from can only stop.
         let how = if behind == all { How::Down } else { self.choose_how() };
@@ -83,25 +80,31 @@ impl Scenes<'_> {
             How::Held | How::Deaf | How::Mute => self.hold(behind, how),
             How::CutOff | How::Paused | How::Down => self.separate(behind),
         }
-        // Each plan goes before the earlier ones, so the nodes act alone before they stop.
+
+        let mut moves = Vec::new();
+        if how == How::CutOff {
+            moves.push(Move::Cut(behind));
+        }
+        if self.simulator.declares(step::DRIFT) && self.rng.chance(2, 3) {
+            moves.push(Move::At(step::DRIFT, first));
+        }
+        moves.push(Move::Cause(self.choose_cause(grammar.pending, behind), behind));
+        moves.push(self.scenes_of(&grammar.alone, Side::Behind));
         match how {
-            How::Paused => self.plan(behind.into_iter().map(|it| Move::At(step::PAUSE, it))),
-            How::Down => behind.into_iter().for_each(|it| self.plan_stop(world, it)),
+            How::Paused => moves.extend(behind.iter().map(|it| Move::At(step::PAUSE, it))),
+            How::Down => moves.extend(behind.iter().map(Move::Stop)),
             _ => {}
         }
-        let pending = self.choose_cause(grammar.pending, behind);
-        self.plan([Move::Cause(pending, behind), alone]);
-        if self.simulator.declares(step::DRIFT) && self.rng.chance(2, 3) {
-            self.plan([Move::At(step::DRIFT, first)]);
-        }
-        if how == How::CutOff {
-            let mut offered = Vec::new();
-            world.offer_kind(self.simulator, step::PARTITION, &mut offered);
-            offered.retain(|it| {
-                [behind, all - behind].map(|nodes| Step::Partition { nodes }).contains(it)
-            });
-            self.plan(offered.into_iter().map(Move::Exactly));
-        }
+        moves.extend([self.scenes_of(&grammar.onward, Side::Others), Move::Ending]);
+        self.plan(moves);
+    }
+
+    /// The step that parts these nodes from the others, if the model allows it.
+    pub(super) fn partition(&self, world: &World, nodes: Set<Id>) -> Option<Step> {
+        let wanted = [nodes, self.simulator.all() - nodes].map(|nodes| Step::Partition { nodes });
+        let mut offered = Vec::new();
+        world.offer_kind(self.simulator, step::PARTITION, &mut offered);
+        offered.into_iter().find(|it| wanted.contains(it))
     }
 
     fn with_company(&mut self, first: Id) -> Set<Id> {

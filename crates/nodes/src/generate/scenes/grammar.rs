@@ -9,7 +9,6 @@ use super::parts::{
     Backlog, Backlog::*, Cause, Cause::*, Company, Company::*, Ending, Ending::*, Extent,
     Extent::*, Goal, Goal::*, How, How::*, Timing, Timing::*, Who, Who::*,
 };
-use crate::world::Simulator;
 use highwater_base::dice::Dice;
 
 /// The choices for one part, each with its weight.
@@ -54,22 +53,16 @@ pub(in crate::generate) struct Grammar {
     pub(super) arrivals: Part<u32>,
     /// One in this number of saves is followed by a strike; 0 for none. Rarer changes get more.
     pub(super) strikes: Part<u32>,
+    /// One in this number of steps is followed by a client's request; 0 for none.
+    pub(super) requests: Part<u32>,
     /// In one in this number of a program's runs, trials show how its controller elects a chosen node.
     pub(super) trials: u32,
-    /// Whether a model without leases gets [`SCENES`] instead.
-    needs_leases: bool,
 }
 
 impl Grammar {
     /// For a part of a run that builds on another.
-    pub(in crate::generate) fn any(simulator: Simulator<'_>, rng: &mut Dice) -> &'static Self {
-        rng.pick(&[&SCENES, &SCENES, &STRAGGLERS, &COMEBACKS, &LEASES]).or_usual(simulator)
-    }
-
-    /// This one, unless it is about leases, and the model can have none.
-    pub(in crate::generate) fn or_usual(&'static self, simulator: Simulator<'_>) -> &'static Self {
-        let has_leases = simulator.has_reads && simulator.drift().is_some();
-        if self.needs_leases && !has_leases { &SCENES } else { self }
+    pub(in crate::generate) fn any(rng: &mut Dice) -> &'static Self {
+        rng.pick(&[&SCENES, &SCENES, &STRAGGLERS, &COMEBACKS, &READS])
     }
 }
 
@@ -127,8 +120,8 @@ pub(in crate::generate) static SCENES: Grammar = Grammar {
     copies: &[(0, 12), (1, 3), (4, 1)],
     arrivals: &[(4, 3), (8, 5), (24, 6)],
     strikes: &[(0, 6), (64, 7), (16, 12)],
+    requests: &[(0, 2), (24, 1), (8, 2)],
     trials: 4,
-    needs_leases: false,
 };
 
 /// The cluster mostly works, and single messages arrive at the worst moment.
@@ -184,33 +177,34 @@ pub(in crate::generate) static COMEBACKS: Grammar = Grammar {
     ..SCENES
 };
 
-/// Much happens in little time, so that the lease of a deposed leader still runs when it gets a read.
-pub(in crate::generate) static LEASES: Grammar = Grammar {
+/// A deposed leader gets a read, and then old messages. Much happens in little time, so that its lease may still run.
+pub(in crate::generate) static READS: Grammar = Grammar {
     opening: &[(Commit, 1)],
     lead_in: Stage {
-        scenes: &[(0, 3), (1, 1)],
-        cause: &[(Write, 1), (Heartbeat, 1)],
+        scenes: &[(0, 1), (1, 2)],
+        cause: &[(Write, 1), (Heartbeat, 1), (Read, 4)],
         goal: &[(Quiet, 1)],
     },
-    who: &[(Leader, 1), (Follower, 1)],
+    who: &[(Leader, 2), (Follower, 1)],
     company: &[(Alone, 1)],
-    how: &[(Held, 1)],
+    how: &[(Held, 1), (Deaf, 1)],
     extent: &[(Everything, 1)],
-    pending: &[(Unprompted, 1), (Suspicion, 1)],
+    pending: &[(Unprompted, 1), (Suspicion, 1), (Read, 1)],
     alone: Stage { scenes: &[(0, 1)], ..SCENES.alone },
     onward: Stage {
         scenes: &[(1, 4), (2, 2), (3, 2)],
-        cause: &[(Unprompted, 2), (Write, 1), (Heartbeat, 5), (Command, 1), (Restart, 4)],
-        goal: &[(Quiet, 4), (Commit, 5), (Election, 2), (IsrChange, 1)],
+        cause: &[(Unprompted, 2), (Write, 1), (Heartbeat, 4), (Command, 5), (Restart, 4)],
+        goal: &[(Quiet, 4), (Commit, 6), (Election, 2), (IsrChange, 1)],
     },
     ending: &[(Returns, 1)],
     unaware: Stage { scenes: &[(0, 1)], ..SCENES.unaware },
-    backlog: &[(OldestFirst, 1)],
+    backlog: &[(OutdatedFirst, 1)],
     reunion: &[(Nowhere, 3), (Commit, 1), (CatchUp, 1)],
     stragglers: &[(0, 1)],
-    copies: &[(0, 1)],
+    copies: &[(0, 1), (1, 1)],
+    arrivals: &[(0, 1)],
     strikes: &[(0, 1)],
-    needs_leases: true,
+    requests: &[(0, 3), (24, 1)],
     ..SCENES
 };
 

@@ -20,7 +20,7 @@ mod timers;
 mod urges;
 mod watch;
 
-pub(super) use grammar::{COMEBACKS, Grammar, LEASES, SCENES, STRAGGLERS};
+pub(super) use grammar::{COMEBACKS, Grammar, READS, SCENES, STRAGGLERS};
 
 use super::Strategy;
 use super::rng::vary;
@@ -55,6 +55,12 @@ enum Move {
     /// This number of scenes.
     Scenes(&'static Stage, Side, u32),
     Ending,
+    /// A strike at the node of an earlier run's last step.
+    Branch(Id),
+    /// The links between these nodes and the others are cut.
+    Cut(Set<Id>),
+    /// Some fault stops this node.
+    Stop(Id),
     /// All nodes run again, and all links are whole.
     Repair,
     /// The held messages are released, except for those of these nodes.
@@ -160,12 +166,11 @@ impl<'m> Scenes<'m> {
         last: Option<Id>,
         mut rng: Dice,
     ) -> Self {
-        let grammar = Grammar::any(simulator, &mut rng);
+        let grammar = Grammar::any(&mut rng);
         let mut scenes = Self::new(simulator, options, grammar, rng);
         if let Some(node) = last {
             scenes.watch.active = node;
-            scenes.moves.clear();
-            scenes.strike(grammar::BRANCH, node);
+            scenes.moves = vec![Move::Branch(node)];
             if scenes.rng.chance(3, 4) {
                 scenes.plan([Move::Repair]);
             }
@@ -176,22 +181,24 @@ impl<'m> Scenes<'m> {
     /// Draws the rest of the run with another RNG and style. It usually begins with a strike at the last step.
     pub(super) fn branch(&mut self, world: &World, rng: Dice) {
         self.rng = rng;
-        self.grammar = Grammar::any(self.simulator, &mut self.rng);
+        self.grammar = Grammar::any(&mut self.rng);
         self.style = Style::draw(self.grammar, &mut self.rng);
         // Such a step is possible only now.
         if matches!(self.moves.last(), Some(Move::Exactly(_))) {
             return;
         }
         self.react(world);
-        if !self.simulator.is_fifo() && self.rng.chance(1, 2) {
-            let late = world.shared.wire.messages().filter(|_| self.rng.chance(1, 2));
+        // The state is rare only as long as its messages are in flight.
+        if !self.simulator.is_fifo() && self.rng.chance(3, 4) {
+            let one_in = self.rng.pick(&[1, 2]);
+            let late = world.shared.wire.messages().filter(|_| self.rng.chance(1, one_in));
             late.for_each(|it| self.holds.set_fate(it.id, Fate::Straggles));
         }
         if self.rng.chance(1, 2) {
             self.moves.retain(|it| !matches!(it, Move::Pursue(_)));
         }
         if self.rng.chance(3, 4) {
-            self.strike(grammar::BRANCH, self.watch.active);
+            self.plan([Move::Branch(self.watch.active)]);
         }
     }
 
@@ -210,7 +217,9 @@ impl<'m> Scenes<'m> {
         if !self.simulator.keeps_instances() {
             return Some(Handover::default());
         }
-        self.rng.chance(1, self.grammar.trials).then(|| Handover::of_new_cluster(self.simulator, world))
+        self.rng
+            .chance(1, self.grammar.trials)
+            .then(|| Handover::of_new_cluster(self.simulator, world))
     }
 
     /// Notes a step that is about to be taken.
@@ -241,9 +250,12 @@ impl<'m> Scenes<'m> {
     fn play(&mut self, world: &World, planned: Move) -> Option<Step> {
         match planned {
             Move::Episode => self.begin_episode(world),
-            Move::Leave(first) => self.leave(world, first),
+            Move::Leave(first) => self.leave(first),
             Move::Scenes(stage, side, count) => self.begin_scene(stage, side, count),
             Move::Ending => self.end_episode(),
+            Move::Branch(node) => self.strike(grammar::BRANCH, node),
+            Move::Cut(nodes) => return self.partition(world, nodes),
+            Move::Stop(node) => self.plan_stop(world, node),
             Move::Repair => self.repair(world),
             Move::Return(staying) => self.come_back(world, staying),
             Move::Goal(goal, candidate) => {

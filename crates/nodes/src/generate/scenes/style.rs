@@ -74,17 +74,14 @@ pub(super) struct Style {
 
 impl Style {
     pub(super) fn draw(grammar: &Grammar, rng: &mut Dice) -> Self {
-        let copying = draw(grammar.copies, rng);
-        // Copies do most harm to requests that nodes pass on.
-        let requesting = if copying == 1 { 8 } else { rng.pick(&[0, 0, 24, 8]) };
         Self {
             factors: draw(FACTORS, rng),
             salt: rng.below(u32::MAX),
             straggling: OneIn(draw(grammar.stragglers, rng)),
-            copying: OneIn(copying),
+            copying: OneIn(draw(grammar.copies, rng)),
             arriving: OneIn(draw(grammar.arrivals, rng)),
             striking: OneIn(draw(grammar.strikes, rng)),
-            requesting: OneIn(requesting),
+            requesting: OneIn(draw(grammar.requests, rng)),
             probing: OneIn(draw(&[(0, 1), (1, 12), (2, 5)], rng)),
             is_in_order: rng.chance(1, 7),
             patience: draw(&[(4, 6), (8, 4), (16, 1)], rng),

@@ -27,9 +27,9 @@ pub(crate) use requests::{RequestKind, RequestOutcome, Sent};
 pub(super) use snapshot::Snapshot;
 pub(crate) use time::Timeout;
 
-use crate::interface::step;
 use crate::claims::stress::{Latency, NodeFault};
 use crate::claims::{Claims, Spec};
+use crate::interface::step;
 use crate::world::{Effects, Simulator, World};
 use crate::{Id, Step};
 use budget::Budget;
