@@ -1,6 +1,6 @@
 //! Which strategy draws which run of a search.
 
-use super::scenes::{COMEBACKS, Grammar, READS, SCENES, STRAGGLERS};
+use super::scenes::{COMEBACKS, Grammar, OUTAGES, READS, SCENES, STRAGGLERS};
 use crate::world::Simulator;
 use highwater_engine::search::SequenceOptions;
 
@@ -19,11 +19,12 @@ impl Turn {
 }
 
 /// The strategies. A `--profile` selects the one of its name, or else draws single steps.
-const STRATEGIES: [(&str, Turn); 6] = [
+const STRATEGIES: [(&str, Turn); 7] = [
     ("scenes", Turn::Scenes(&SCENES)),
     ("stragglers", Turn::Scenes(&STRAGGLERS)),
     ("comebacks", Turn::Scenes(&COMEBACKS)),
     ("reads", Turn::Scenes(&READS)),
+    ("outages", Turn::Scenes(&OUTAGES)),
     ("steps", Turn::Steps),
     ("guided", Turn::Guided),
 ];
@@ -40,16 +41,16 @@ pub(super) struct Shares([Row; 2]);
 
 #[rustfmt::skip]
 const WITHOUT_CONTROLLER: Shares = Shares([
-    // scenes, stragglers, comebacks, reads,  steps, guided
-    [  50,     20,         10,        10,     10,    0],
-    [  22,     12,         10,        9,      7,     40],
+    // scenes, stragglers, comebacks, reads, outages, steps, guided
+    [  45,     18,         10,        12,    5,       10,    0],
+    [  20,     11,         10,        10,    3,       6,     40],
 ]);
 
 /// Late decisions and reports cause most bugs between nodes and a controller.
 #[rustfmt::skip]
 const WITH_CONTROLLER: Shares = Shares([
-    [  45,     35,         10,        5,      5,     0],
-    [  22,     35,         6,         4,      3,     30],
+    [  38,     32,         10,        5,     10,      5,     0],
+    [  17,     32,         6,         4,     8,       3,     30],
 ]);
 
 impl Shares {

@@ -208,6 +208,35 @@ pub(in crate::generate) static READS: Grammar = Grammar {
     ..SCENES
 };
 
+/// An operator acts while followers are away. No message is late, which leaves the steps for commands.
+pub(in crate::generate) static OUTAGES: Grammar = Grammar {
+    opening: &[(Commit, 1)],
+    lead_in: Stage {
+        scenes: &[(0, 1), (1, 2)],
+        cause: &[(Write, 1), (Command, 4)],
+        goal: &[(Quiet, 1)],
+    },
+    who: &[(Leader, 1), (Follower, 6)],
+    company: &[(Alone, 2), (Most, 1)],
+    how: &[(CutOff, 2), (Paused, 1), (Down, 2)],
+    pending: &[(Unprompted, 1)],
+    alone: Stage { scenes: &[(0, 1)], ..SCENES.alone },
+    onward: Stage {
+        scenes: &[(2, 1), (3, 2), (5, 1)],
+        cause: &[(Unprompted, 2), (Command, 4), (Again, 2)],
+        goal: &[(Quiet, 2), (Commit, 4), (IsrChange, 3), (Compaction, 1)],
+    },
+    ending: &[(Returns, 3), (StaysAway, 1)],
+    unaware: Stage { scenes: &[(0, 1)], ..SCENES.unaware },
+    backlog: &[(OldestFirst, 1)],
+    reunion: &[(Change, 1), (CatchUp, 2)],
+    stragglers: &[(0, 1)],
+    copies: &[(0, 1)],
+    strikes: &[(0, 3), (64, 1)],
+    requests: &[(0, 3), (24, 1)],
+    ..SCENES
+};
+
 /// The scenes of a node that has returned as the leader.
 pub(super) const SECOND_TERM: Stage = Stage {
     scenes: &[(1, 12), (2, 7), (3, 3)],

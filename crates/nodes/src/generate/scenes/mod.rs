@@ -20,7 +20,7 @@ mod timers;
 mod urges;
 mod watch;
 
-pub(super) use grammar::{COMEBACKS, Grammar, READS, SCENES, STRAGGLERS};
+pub(super) use grammar::{COMEBACKS, Grammar, OUTAGES, READS, SCENES, STRAGGLERS};
 
 use super::Strategy;
 use super::rng::vary;
