@@ -1,6 +1,6 @@
 //! Which strategy draws which run of a search.
 
-use super::scenes::{COMEBACKS, Grammar, OUTAGES, READS, SCENES, STRAGGLERS};
+use super::scenes::{COMEBACKS, Grammar, OUTAGES, READS, REELECTIONS, SCENES, STRAGGLERS};
 use crate::world::Simulator;
 use highwater_engine::search::SequenceOptions;
 
@@ -19,10 +19,11 @@ impl Turn {
 }
 
 /// The strategies. A `--profile` selects the one of its name, or else draws single steps.
-const STRATEGIES: [(&str, Turn); 7] = [
+const STRATEGIES: [(&str, Turn); 8] = [
     ("scenes", Turn::Scenes(&SCENES)),
     ("stragglers", Turn::Scenes(&STRAGGLERS)),
     ("comebacks", Turn::Scenes(&COMEBACKS)),
+    ("reelections", Turn::Scenes(&REELECTIONS)),
     ("reads", Turn::Scenes(&READS)),
     ("outages", Turn::Scenes(&OUTAGES)),
     ("steps", Turn::Steps),
@@ -41,16 +42,16 @@ pub(super) struct Shares([Row; 2]);
 
 #[rustfmt::skip]
 const WITHOUT_CONTROLLER: Shares = Shares([
-    // scenes, stragglers, comebacks, reads, outages, steps, guided
-    [  45,     18,         10,        12,    5,       10,    0],
-    [  20,     11,         10,        10,    3,       6,     40],
+    // scenes, stragglers, comebacks, reelections, reads, outages, steps, guided
+    [  45,     18,         10,        0,           12,    5,       10,    0],
+    [  20,     11,         10,        0,           10,    3,       6,     40],
 ]);
 
 /// Late decisions and reports cause most bugs between nodes and a controller.
 #[rustfmt::skip]
 const WITH_CONTROLLER: Shares = Shares([
-    [  38,     32,         10,        5,     10,      5,     0],
-    [  17,     32,         6,         4,     8,       3,     30],
+    [  38,     32,         5,         5,           5,     10,      5,     0],
+    [  15,     26,         3,         6,           4,     10,      3,     33],
 ]);
 
 impl Shares {
@@ -63,8 +64,18 @@ impl Shares {
             None if !options.weights.is_empty() || simulator.factories.simulation.is_some() => {
                 only("steps")
             }
-            None if simulator.controller.is_some() => WITH_CONTROLLER,
-            None => WITHOUT_CONTROLLER,
+            None => {
+                let Self([opening, later]) = if simulator.controller.is_some() {
+                    WITH_CONTROLLER
+                } else {
+                    WITHOUT_CONTROLLER
+                };
+                // Goals that a program declares guide it from the start.
+                Self([
+                    if simulator.declared.situations.is_empty() { opening } else { later },
+                    later,
+                ])
+            }
         }
     }
 

@@ -1,7 +1,6 @@
 //! The step with which a scene begins, and the node at which it happens.
 
 use super::grammar::{self, Part};
-use super::holds::Fate;
 use super::parts::{Cause, Who};
 use super::{Move, Scenes};
 use crate::generate::rng::{pick, pick_node, weighted};
@@ -47,7 +46,7 @@ impl Scenes<'_> {
         let is_possible = |cause| match cause {
             Cause::Write => simulator.has_writes,
             Cause::Read => simulator.has_reads || simulator.weak.has_reads(),
-            Cause::Command => !self.commanded(nodes).is_empty(),
+            Cause::Command | Cause::Appointment => !self.commanded(cause, nodes).is_empty(),
             Cause::Declared => self.declared().next().is_some(),
             Cause::Again => self.last_cause.is_some_and(|it| nodes.contains(&it.1)),
             _ => true,
@@ -58,14 +57,16 @@ impl Scenes<'_> {
     }
 
     /// The nodes among these that take commands.
-    fn commanded(&self, nodes: Set<Id>) -> Set<Id> {
+    fn commanded(&self, cause: Cause, nodes: Set<Id>) -> Set<Id> {
         // An operator does not know that the leader is behind. Only a single node is meant literally.
         let leader = self.watch.leader(self.simulator.all()).filter(|_| nodes.len() > 1);
-        nodes
-            .iter()
-            .chain(leader)
-            .filter(|&it| self.simulator.actions(it).next().is_some())
-            .collect()
+        nodes.iter().chain(leader).filter(|&it| self.actions(cause, it).next().is_some()).collect()
+    }
+
+    fn actions(&self, cause: Cause, node: Id) -> impl Iterator<Item = Action> {
+        let is_meant =
+            move |it: &Action| cause == Cause::Command || matches!(it, Action::WithPeer(_));
+        self.simulator.actions(node).filter(is_meant)
     }
 
     /// The kinds of steps for [`Cause::Declared`].
@@ -96,7 +97,9 @@ impl Scenes<'_> {
             Cause::Heartbeat | Cause::Suspicion => {
                 (cause, self.choose_node(grammar::TIMER_AT, side)?)
             }
-            Cause::Command => (cause, self.choose_node(grammar::COMMAND_AT, self.commanded(side))?),
+            Cause::Command | Cause::Appointment => {
+                (cause, self.choose_node(grammar::COMMAND_AT, self.commanded(cause, side))?)
+            }
             Cause::Restart | Cause::Declared => (cause, self.choose_node(grammar::FAULT_AT, side)?),
         };
         self.cause_at(world, cause, node)
@@ -109,11 +112,17 @@ impl Scenes<'_> {
         match cause {
             Cause::Write => self.at(world, step::WRITE, node),
             Cause::Read => {
-                self.at(world, step::READ, node).or_else(|| self.at(world, step::LOCAL_READ, node))
+                let mut kinds = [step::READ, step::LOCAL_READ];
+                if !self.watch.views.of(node).leads && self.rng.chance(1, 2) {
+                    kinds.reverse();
+                }
+                kinds.into_iter().find_map(|kind| self.at(world, kind, node))
             }
             Cause::Heartbeat => self.short_timer(world, node),
             Cause::Suspicion => self.long_timer(world, node),
-            Cause::Command => self.command(node).filter(|_| world.runs(node)),
+            Cause::Command | Cause::Appointment => {
+                self.command(cause, node).filter(|_| world.runs(node))
+            }
             Cause::Restart => {
                 self.plan([Move::Stop(node), Move::At(step::RESTART, node)]);
                 None
@@ -153,9 +162,8 @@ impl Scenes<'_> {
         if self.victim.is_none() || self.rng.chance(1, 4) {
             self.note_victim(node);
         }
-        if !self.simulator.is_fifo() && self.rng.chance(1, 2) {
-            let sent = world.shared.wire.messages().filter(|it| it.from == node);
-            sent.for_each(|it| self.holds.set_fate(it.id, Fate::Straggles));
+        if self.rng.chance(1, 2) {
+            self.delay(world, |it| it.from == node);
         }
     }
 
@@ -171,8 +179,8 @@ impl Scenes<'_> {
         pick(&mut self.rng, &candidates).cloned()
     }
 
-    fn command(&mut self, node: Id) -> Option<Step> {
-        let actions: Vec<_> = self.simulator.actions(node).collect();
+    fn command(&mut self, cause: Cause, node: Id) -> Option<Step> {
+        let actions: Vec<_> = self.actions(cause, node).collect();
         let weight = |action: &Action| {
             let of_peers = if matches!(action, Action::WithPeer(_)) { 2 } else { 1 };
             // A second command of the same kind undoes the first, or builds on it.

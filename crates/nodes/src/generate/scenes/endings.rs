@@ -29,7 +29,9 @@ impl Scenes<'_> {
             // Its company learns of the others' log, so all that it remembers of them is wrong.
             let alone: Set<Id> = candidate.into_iter().collect();
             if self.rng.chance(3, 4) {
-                let unheard = if self.rng.chance(1, 2) { alone } else { Set::new() };
+                // Only a controller can elect a node that lacks the latest epoch.
+                let quarters = if self.simulator.controller.is_some() { 3 } else { 2 };
+                let unheard = if self.rng.chance(quarters, 4) { alone } else { Set::new() };
                 moves.extend([Move::Return(unheard), Move::Goal(Goal::CatchUp, None)]);
             }
             let company = if self.rng.chance(1, 4) { Set::new() } else { behind - alone };

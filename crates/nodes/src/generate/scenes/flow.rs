@@ -90,6 +90,14 @@ impl Scenes<'_> {
         world.shared.wire.messages().find(is_meant).map(|it| world.delivery(it))
     }
 
+    /// Lets these messages straggle, unless they would block their links.
+    pub(super) fn delay(&mut self, world: &World, is_meant: impl Fn(&InFlight) -> bool) {
+        if !self.simulator.is_fifo() {
+            let late = world.shared.wire.messages().filter(is_meant);
+            late.for_each(|it| self.holds.set_fate(it.id, Fate::Straggles));
+        }
+    }
+
     /// One of the wanted stragglers. Each kind of messages has the same chance, however rare it is.
     pub(super) fn straggler(
         &mut self,

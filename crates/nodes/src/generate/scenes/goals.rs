@@ -10,7 +10,7 @@ use highwater_engine::collections::Set;
 use highwater_invariants::{LeaderEpoch, NodeSet};
 use highwater_ticks::kernel::MessageId;
 
-/// An urge after which nothing is sent uses up this many times less patience. Some code counts timeouts before it acts.
+/// A tick after which nothing is sent uses up this many times less patience. Some code counts ticks before it acts.
 const SILENT_URGES: u32 = 4;
 
 /// The goal of a scene.
@@ -26,6 +26,12 @@ pub(super) struct Pursuit {
     patience: u32,
     /// The next message id at the last urge.
     urged: Option<MessageId>,
+}
+
+impl Pursuit {
+    pub(super) const fn has_candidate(&self) -> bool {
+        self.candidate.is_some()
+    }
 }
 
 /// How far a cluster has come.
@@ -74,6 +80,8 @@ impl Scenes<'_> {
     pub(super) fn pursuit(&self, goal: Goal, side: Set<Id>, candidate: Option<Id>) -> Pursuit {
         let patience = match goal {
             Goal::Nowhere | Goal::Change | Goal::Quiet => 0,
+            // A controller decides at once or never, and the steps of a program are dear.
+            _ if self.simulator.controller.is_some() && self.simulator.keeps_instances() => 4,
             _ => self.style.patience,
         };
         Pursuit {
@@ -96,13 +104,15 @@ impl Scenes<'_> {
         }
         let next = Some(world.shared.wire.next_id());
         let was_silent = std::mem::replace(&mut pursuit.urged, next) == next;
+        let has_counted =
+            was_silent && self.may_count(world, self.suspecting.unwrap_or(self.watch.active));
         pursuit.patience =
-            pursuit.patience.checked_sub(if was_silent { 1 } else { SILENT_URGES })?;
+            pursuit.patience.checked_sub(if has_counted { 1 } else { SILENT_URGES })?;
         let Pursuit { goal, side, candidate, .. } = pursuit;
         self.watch.unchanged = 0;
         self.moves.push(Move::Pursue(pursuit));
         if let Some(node) = self.suspecting.take()
-            && was_silent
+            && has_counted
             && let Some(step) = self.suspect(world, node)
         {
             return Some(step);

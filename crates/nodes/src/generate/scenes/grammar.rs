@@ -62,7 +62,7 @@ pub(in crate::generate) struct Grammar {
 impl Grammar {
     /// For a part of a run that builds on another.
     pub(in crate::generate) fn any(rng: &mut Dice) -> &'static Self {
-        rng.pick(&[&SCENES, &SCENES, &STRAGGLERS, &COMEBACKS, &READS])
+        rng.pick(&[&SCENES, &SCENES, &STRAGGLERS, &COMEBACKS, &READS, &OUTAGES])
     }
 }
 
@@ -154,27 +154,44 @@ pub(in crate::generate) static COMEBACKS: Grammar = Grammar {
     opening: &[(Election, 2), (Commit, 1)],
     lead_in: Stage { scenes: &[(0, 6), (1, 1)], ..SCENES.lead_in },
     who: &[(Leader, 1)],
-    company: &[(Alone, 1), (Most, 3)],
+    company: &[(Alone, 1), (Most, 5)],
     how: &[(Held, 1), (CutOff, 1)],
     extent: &[(Everything, 1)],
     pending: &[(Unprompted, 1), (Write, 2)],
     alone: Stage {
         scenes: &[(0, 1), (1, 4), (2, 4)],
-        cause: &[(Write, 1), (Command, 2)],
+        cause: &[(Write, 1), (Appointment, 2)],
         goal: &[(Nowhere, 1), (Quiet, 2), (Append, 4)],
     },
     onward: Stage {
         scenes: &[(1, 12), (2, 3), (3, 3)],
-        cause: &[(Unprompted, 4), (Command, 1)],
+        cause: &[(Unprompted, 4), (Appointment, 1)],
         goal: &[(Election, 4), (Commit, 1)],
     },
-    ending: &[(Returns, 1), (Leads, 1)],
+    ending: &[(Returns, 1), (Leads, 2)],
+    unaware: Stage { scenes: &[(0, 3), (1, 1)], ..SCENES.unaware },
     reunion: &[(Nowhere, 6), (Change, 1), (CatchUp, 1)],
     stragglers: &[(0, 1)],
     copies: &[(0, 12), (4, 1)],
     strikes: &[(0, 2), (64, 1)],
+    requests: &[(0, 3), (24, 1)],
     trials: 1,
     ..SCENES
+};
+
+/// The plainest comeback. Whatever else happens usually takes the leader or its company out of the ISR.
+pub(in crate::generate) static REELECTIONS: Grammar = Grammar {
+    lead_in: Stage { scenes: &[(0, 1)], ..SCENES.lead_in },
+    company: &[(Most, 1)],
+    how: &[(Held, 1)],
+    pending: &[(Write, 1)],
+    alone: Stage { scenes: &[(1, 2), (2, 1)], cause: &[(Write, 1)], goal: &[(Quiet, 1)] },
+    onward: Stage { scenes: &[(1, 1)], cause: &[(Unprompted, 1)], goal: &[(Election, 1)] },
+    ending: &[(Leads, 1)],
+    unaware: Stage { scenes: &[(0, 1)], ..SCENES.unaware },
+    strikes: &[(0, 1)],
+    requests: &[(0, 1)],
+    ..COMEBACKS
 };
 
 /// A deposed leader gets a read, and then old messages. Much happens in little time, so that its lease may still run.
@@ -193,7 +210,7 @@ pub(in crate::generate) static READS: Grammar = Grammar {
     alone: Stage { scenes: &[(0, 1)], ..SCENES.alone },
     onward: Stage {
         scenes: &[(1, 4), (2, 2), (3, 2)],
-        cause: &[(Unprompted, 2), (Write, 1), (Heartbeat, 4), (Command, 5), (Restart, 4)],
+        cause: &[(Unprompted, 2), (Write, 1), (Heartbeat, 4), (Appointment, 5), (Restart, 4)],
         goal: &[(Quiet, 4), (Commit, 6), (Election, 2), (IsrChange, 1)],
     },
     ending: &[(Returns, 1)],
@@ -268,7 +285,7 @@ pub(super) const READ_AT: Part<Who> = &[(Leader, 12), (Follower, 8)];
 pub(super) const TIMER_AT: Part<Who> =
     &[(Leader, 12), (Follower, 10), (Controller, 7), (Victim, 5)];
 pub(super) const COMMAND_AT: Part<Who> =
-    &[(Leader, 12), (Follower, 2), (Controller, 8), (Victim, 1)];
+    &[(Leader, 12), (Follower, 2), (Controller, 24), (Victim, 1)];
 pub(super) const FAULT_AT: Part<Who> =
     &[(Leader, 6), (Follower, 5), (Controller, 3), (Active, 5), (Victim, 12)];
 pub(super) const PEER: Part<Who> = &[(Leader, 6), (Follower, 12), (Victim, 4)];

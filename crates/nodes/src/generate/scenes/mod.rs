@@ -20,7 +20,7 @@ mod timers;
 mod urges;
 mod watch;
 
-pub(super) use grammar::{COMEBACKS, Grammar, OUTAGES, READS, SCENES, STRAGGLERS};
+pub(super) use grammar::{COMEBACKS, Grammar, OUTAGES, READS, REELECTIONS, SCENES, STRAGGLERS};
 
 use super::Strategy;
 use super::rng::vary;
@@ -71,6 +71,8 @@ enum Move {
     Pursue(Pursuit),
     /// Any step of this kind at this node.
     At(Kind, Id),
+    /// The messages on their way to this node straggle.
+    Delay(Id),
     Deliver(MessageId),
     Drop(MessageId),
     Exactly(Step),
@@ -269,6 +271,7 @@ impl<'m> Scenes<'m> {
             }
             Move::Pursue(pursuit) => return self.pursue(world, pursuit),
             Move::At(kind, node) => return self.at(world, kind, node),
+            Move::Delay(node) => self.delay(world, |it| it.to == node),
             Move::Deliver(id) => return self.delivery(world, id),
             Move::Drop(id) => return flow::loss(world, id),
             Move::Exactly(step) => {

@@ -67,6 +67,8 @@ pub(super) enum Cause {
     Suspicion,
     /// An operator's command.
     Command,
+    /// One that names a node, as a transfer of the lead or a change of members does.
+    Appointment,
     /// A node stops, and starts again.
     Restart,
     /// A late message arrives.

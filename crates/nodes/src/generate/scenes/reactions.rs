@@ -79,6 +79,7 @@ impl Scenes<'_> {
             && seen.change == Change::Role
             && let Some(leader) = self.watch.leader(self.side(Side::Others))
             && world.assignment(self.simulator).is_some_and(|it| it.leader != Some(leader.into()))
+            && !self.moves.iter().any(|it| matches!(it, Move::Pursue(it) if it.has_candidate()))
             && self.rng.chance(1, 4)
         {
             self.moves = vec![Move::Leave(Some(leader))];

@@ -16,6 +16,11 @@ impl Scenes<'_> {
         timers.map(|it| (it.ticks > 0 && can_fire(it)).then_some(it.ticks.into())).collect()
     }
 
+    /// Whether the last step has fired the only timer of a node, which may count such ticks before it acts.
+    pub(super) fn may_count(&self, world: &World, node: Id) -> bool {
+        self.watch.has_timed_out && self.timers(world, node).into_iter().flatten().count() == 1
+    }
+
     pub(super) fn next_timer(&mut self, world: &World, nodes: Set<Id>) -> Option<Step> {
         next_timer(&self.simulator, world, nodes, self.absence.slow, &mut self.rng)
     }

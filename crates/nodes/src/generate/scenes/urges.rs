@@ -114,9 +114,15 @@ impl Scenes<'_> {
             };
         };
         let mut steps = steps.into_iter();
-        let first = steps.next();
-        self.plan(steps.map(Move::Exactly));
-        first.or_else(|| self.short_timer(world, node))
+        let Some(first) = steps.next() else { return self.short_timer(world, node) };
+        // Often the node hears only of its election, and not of the decisions before it.
+        if self.rng.chance(1, 2) {
+            self.delay(world, |it| it.to == node);
+            self.plan(steps.flat_map(|it| [Move::Delay(node), Move::Exactly(it)]));
+        } else {
+            self.plan(steps.map(Move::Exactly));
+        }
+        Some(first)
     }
 
     /// Fires a long timer, and remembers its node in case that is not enough.

@@ -63,6 +63,8 @@ pub(super) struct Watch {
     pub active: Id,
     /// Number of steps since a view has changed, or a scene has had a cause.
     pub unchanged: u32,
+    /// Whether the last step was a timeout.
+    pub has_timed_out: bool,
     taken: Option<Taken>,
     /// For each node, the first message of its present epoch.
     advanced: [MessageId; MAX_NODES + 1],
@@ -76,6 +78,7 @@ impl Watch {
             views: Summaries::default(),
             active: Id::new(0),
             unchanged: 0,
+            has_timed_out: false,
             taken: None,
             advanced: [MessageId(0); _],
             kinds: 0,
@@ -109,6 +112,7 @@ impl Watch {
             || matches!(step, Step::Timeout { .. } | Step::Act { .. })
             || step.request().is_some();
         let first_sent = world.shared.wire.next_id();
+        self.has_timed_out = matches!(step, Step::Timeout { .. });
         self.active = step.node().unwrap_or(self.active);
         self.taken = Some(Taken { sender, runs_code, is_restart, first_sent });
     }
