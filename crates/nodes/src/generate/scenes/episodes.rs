@@ -44,13 +44,23 @@ impl Scenes<'_> {
         self.empty += 1;
         let lead_in = self.scenes_of(&self.grammar.lead_in, Side::Others);
         self.plan([lead_in, Move::Leave(None)]);
-        // A node may have stopped by itself, as after an I/O error.
+        self.plan_restarts(world);
+    }
+
+    /// A node may have stopped by itself, as after an I/O error or its removal.
+    fn plan_restarts(&mut self, world: &World) {
         let stopped = world.shared.down - self.absence.away;
         self.plan(stopped.into_iter().map(|it| Move::At(step::RESTART, it)));
     }
 
     /// Draws the next of some scenes.
-    pub(super) fn begin_scene(&mut self, stage: &'static Stage, side: Side, count: u32) {
+    pub(super) fn begin_scene(
+        &mut self,
+        world: &World,
+        stage: &'static Stage,
+        side: Side,
+        count: u32,
+    ) {
         let Some(rest) = count.checked_sub(1) else { return };
         self.begun += 1;
         self.write = None;
@@ -63,6 +73,9 @@ impl Scenes<'_> {
             Move::Pursue(pursuit),
             Move::Scenes(stage, side, rest),
         ]);
+        if self.rng.chance(2, 3) {
+            self.plan_restarts(world);
+        }
     }
 
     pub(super) fn leave(&mut self, first: Option<Id>) {
@@ -108,16 +121,19 @@ impl Scenes<'_> {
     }
 
     fn with_company(&mut self, first: Id) -> Set<Id> {
-        let nodes = self.simulator.nodes;
+        let members = self.watch.members(self.simulator.nodes);
+        let nodes = members.len();
         let size = match self.style.choose(self.grammar.company, |_| true, &mut self.rng) {
-            Some(Company::Minority) => (nodes - 1) / 2,
+            Some(Company::Minority) => nodes.saturating_sub(1) / 2,
             // Without a controller, one node can do nothing.
-            Some(Company::Most) if self.simulator.controller.is_some() => nodes - 1,
+            Some(Company::Most) if self.simulator.controller.is_some() => nodes.saturating_sub(1),
             Some(Company::Most) => nodes / 2,
-            Some(Company::Everyone) => return Id::all(nodes).chain([first]).collect(),
+            Some(Company::Everyone) => {
+                return Id::all(self.simulator.nodes).chain([first]).collect();
+            }
             Some(Company::Alone) | None => 1,
         };
-        let followers = self.watch.followers(self.simulator.all());
+        let followers = self.watch.followers(members);
         let mut behind = Set::from([first]);
         for _ in 1..size {
             behind.extend(pick_node(&mut self.rng, followers - behind));

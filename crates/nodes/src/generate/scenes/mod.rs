@@ -253,7 +253,7 @@ impl<'m> Scenes<'m> {
         match planned {
             Move::Episode => self.begin_episode(world),
             Move::Leave(first) => self.leave(first),
-            Move::Scenes(stage, side, count) => self.begin_scene(stage, side, count),
+            Move::Scenes(stage, side, count) => self.begin_scene(world, stage, side, count),
             Move::Ending => self.end_episode(),
             Move::Branch(node) => self.strike(grammar::BRANCH, node),
             Move::Cut(nodes) => return self.partition(world, nodes),

@@ -96,6 +96,13 @@ impl Watch {
         nodes - self.leader(nodes).into_iter().chain([Id::CONTROLLER]).collect()
     }
 
+    /// The leader's ISR if it has one, or else all replicas. Nobody misses a spare node.
+    pub(super) fn members(&self, nodes: usize) -> Set<Id> {
+        let all: Set<Id> = Id::all(nodes).collect();
+        let isr = self.leader(all).map_or_default(|it| self.views.of(it).isr);
+        all.iter().filter(|&it| isr.is_empty() || isr.contains(it.into())).collect()
+    }
+
     /// Whether the sender of a message has had another epoch since.
     pub(super) fn is_outdated(&self, message: InFlight) -> bool {
         message.id < self.advanced[message.from.index()]

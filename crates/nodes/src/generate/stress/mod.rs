@@ -167,20 +167,20 @@ fn outage(spec: Spec<'_>, writes: &[Event], dice: &mut Dice) -> Vec<Event> {
     [&[Event::Recover, fault, Event::Change], writes, &[Event::Wait(4), Event::Heal]].concat()
 }
 
-/// A node is away while the others get writes and a command. It returns, and may fail again while it catches up.
+/// A node is away while the others get writes and a command. It returns, and may be cut off while it catches up.
 fn command_in_outage(spec: Spec<'_>, dice: &mut Dice) -> Vec<Event> {
     use Event::{Change, Command, Heal, Hit, Recover, Wait, Writes};
-    let follower =
-        |dice: &mut Dice| Hit(Target::Follower, dice.pick(&[NodeFault::Down, NodeFault::CutOff]));
-    let away = if dice.chance(2, 3) { follower(dice) } else { fault(spec, dice) };
-    let [writes, met, missed] = [3..=8, 1..=4, 1..=40].map(|ticks| dice.within(&ticks) as u8);
+    let follower = Hit(Target::Follower, dice.pick(&[NodeFault::Down, NodeFault::CutOff]));
+    let away = if dice.chance(2, 3) { follower } else { fault(spec, dice) };
+    let [writes, met, missed] = [3..=8, 1..=5, 8..=40].map(|ticks| dice.within(&ticks) as u8);
     let mut events = vec![Recover, away];
     events.extend(dice.pick(&[None, None, Some(Change)]));
     events.extend([Writes(writes), Command(dice.below(256) as u8)]);
     events.extend(dice.pick(&[None, Some(Wait(met)), Some(Writes(met))]));
     events.push(Heal);
-    if dice.chance(2, 3) {
-        events.extend([Wait(met), follower(dice), Wait(missed), Heal]);
+    // Unlike a node that is down, one that is cut off goes on alone.
+    if dice.chance(3, 4) {
+        events.extend([Wait(met), Hit(Target::Follower, NodeFault::CutOff), Wait(missed), Heal]);
     }
     events
 }
