@@ -24,6 +24,10 @@ impl Scenes<'_> {
             let request = self.choose_cause(grammar::REQUEST, nodes);
             self.plan([Move::Cause(request, nodes)]);
         }
+        // Timeouts overtake work in progress.
+        if self.absence.slow.contains(&seen.node) && self.rng.chance(1, 3) {
+            self.plan([Move::Cause(Cause::Suspicion, [seen.node].into())]);
+        }
         if seen.has_led {
             self.plan_stale_reads();
         }

@@ -49,12 +49,6 @@ impl Scenes<'_> {
         }
         let step = match goal {
             Goal::Compaction if !needs_write => self.cause(world, Cause::Command, side),
-            // Timeouts overtake work in progress.
-            _ if let Some(slow) = pick_node(&mut self.rng, self.absence.slow)
-                && self.rng.chance(1, 2) =>
-            {
-                self.long_timer(world, slow)
-            }
             _ if self.timing() == Timing::Punctual => None,
             Goal::Commit | Goal::IsrChange if has_absent_member => {
                 let is_controller = side.contains(&Id::CONTROLLER) && self.rng.chance(1, 4);
