@@ -1,6 +1,6 @@
 //! Which strategy draws which run of a search.
 
-use super::scenes::{COMEBACKS, Grammar, OUTAGES, READS, REELECTIONS, SCENES, STRAGGLERS};
+use super::scenes::{COMEBACKS, Grammar, OUTAGES, READS, REELECTIONS, REJOINS, SCENES, STRAGGLERS};
 use crate::world::Simulator;
 use highwater_engine::search::SequenceOptions;
 
@@ -19,9 +19,10 @@ impl Turn {
 }
 
 /// The strategies. A `--profile` selects the one of its name, or else draws single steps.
-const STRATEGIES: [(&str, Turn); 8] = [
+const STRATEGIES: [(&str, Turn); 9] = [
     ("scenes", Turn::Scenes(&SCENES)),
     ("stragglers", Turn::Scenes(&STRAGGLERS)),
+    ("rejoins", Turn::Scenes(&REJOINS)),
     ("comebacks", Turn::Scenes(&COMEBACKS)),
     ("reelections", Turn::Scenes(&REELECTIONS)),
     ("reads", Turn::Scenes(&READS)),
@@ -42,16 +43,16 @@ pub(super) struct Shares([Row; 2]);
 
 #[rustfmt::skip]
 const WITHOUT_CONTROLLER: Shares = Shares([
-    // scenes, stragglers, comebacks, reelections, reads, outages, steps, guided
-    [  45,     18,         10,        0,           12,    5,       10,    0],
-    [  20,     11,         10,        0,           10,    3,       6,     40],
+    // scenes, stragglers, rejoins, comebacks, reelections, reads, outages, steps, guided
+    [  45,     18,         0,       10,        0,           12,    5,       10,    0],
+    [  20,     11,         0,       10,        0,           10,    3,       6,     40],
 ]);
 
 /// Late decisions and reports cause most bugs between nodes and a controller.
 #[rustfmt::skip]
 const WITH_CONTROLLER: Shares = Shares([
-    [  38,     32,         5,         5,           5,     10,      5,     0],
-    [  15,     26,         3,         6,           4,     10,      3,     33],
+    [  33,     25,         14,      4,         5,           5,     9,       5,     0],
+    [  13,     18,         13,      2,         5,           4,     9,       3,     33],
 ]);
 
 impl Shares {

@@ -62,7 +62,7 @@ pub(in crate::generate) struct Grammar {
 impl Grammar {
     /// For a part of a run that builds on another.
     pub(in crate::generate) fn any(rng: &mut Dice) -> &'static Self {
-        rng.pick(&[&SCENES, &SCENES, &STRAGGLERS, &COMEBACKS, &READS, &OUTAGES])
+        rng.pick(&[&SCENES, &SCENES, &STRAGGLERS, &REJOINS, &COMEBACKS, &READS, &READS, &OUTAGES])
     }
 }
 
@@ -128,14 +128,18 @@ pub(in crate::generate) static SCENES: Grammar = Grammar {
 #[rustfmt::skip]
 pub(in crate::generate) static STRAGGLERS: Grammar = Grammar {
     lead_in: Stage {
-        scenes: &[(3, 9), (8, 12), (20, 6)],
+        scenes: &[(1, 6), (3, 9), (8, 9), (20, 2)],
         cause: &[
             (Write, 6), (Read, 2), (Tick, 5), (Heartbeat, 2), (Suspicion, 3), (Command, 2), (Restart, 24),
             (Straggler, 2), (Declared, 2), (Again, 6),
         ],
         goal: &[(Nowhere, 2), (Change, 9), (Quiet, 12), (Commit, 4), (Election, 3), (CatchUp, 3)],
     },
-    how: &[(Held, 4), (Deaf, 2), (SlowDisk, 6)],
+    who: &[(Leader, 12), (Follower, 3), (Victim, 3)],
+    company: &[(Alone, 1)],
+    how: &[(Held, 8), (Deaf, 2), (SlowDisk, 10)],
+    extent: &[(Everything, 1)],
+    alone: Stage { scenes: &[(0, 3), (1, 1)], ..SCENES.alone },
     onward: Stage {
         scenes: &[(1, 2), (2, 1)],
         cause: &[(Unprompted, 1), (Command, 2), (Restart, 1), (Straggler, 4)],
@@ -147,6 +151,33 @@ pub(in crate::generate) static STRAGGLERS: Grammar = Grammar {
     arrivals: &[(4, 2), (8, 1), (24, 1)],
     strikes: &[(0, 6), (32, 10), (8, 8)],
     ..SCENES
+};
+
+/// A follower leaves the ISR and joins it again, while late messages arrive. Then it misses a write.
+pub(in crate::generate) static REJOINS: Grammar = Grammar {
+    opening: &[(Nowhere, 1), (Commit, 1)],
+    lead_in: Stage {
+        scenes: &[(0, 2), (1, 2), (2, 2), (3, 1)],
+        cause: &[(Heartbeat, 6), (Straggler, 2), (Restart, 2), (Again, 4)],
+        goal: &[(Nowhere, 1), (Quiet, 2)],
+    },
+    who: &[(Follower, 1), (Victim, 5)],
+    how: &[(Held, 1)],
+    pending: &[(Unprompted, 1)],
+    alone: Stage { scenes: &[(0, 1)], ..SCENES.alone },
+    onward: Stage {
+        scenes: &[(1, 2), (2, 1)],
+        cause: &[(Unprompted, 2), (Straggler, 2), (Heartbeat, 1)],
+        goal: &[(Commit, 1)],
+    },
+    ending: &[(Returns, 1)],
+    unaware: Stage { scenes: &[(0, 4), (1, 1)], cause: &[(Restart, 1)], ..SCENES.unaware },
+    backlog: &[(OldestFirst, 1)],
+    reunion: &[(Change, 1), (Quiet, 3), (CatchUp, 1)],
+    stragglers: &[(16, 1), (8, 1)],
+    strikes: &[(0, 2), (32, 1)],
+    requests: &[(0, 1)],
+    ..STRAGGLERS
 };
 
 /// Leaders are left behind before they can commit. Others replace them, and they often lead again.

@@ -20,7 +20,9 @@ mod timers;
 mod urges;
 mod watch;
 
-pub(super) use grammar::{COMEBACKS, Grammar, OUTAGES, READS, REELECTIONS, SCENES, STRAGGLERS};
+pub(super) use grammar::{
+    COMEBACKS, Grammar, OUTAGES, READS, REELECTIONS, REJOINS, SCENES, STRAGGLERS,
+};
 
 use super::Strategy;
 use super::rng::vary;
