@@ -146,7 +146,7 @@ pub(in crate::generate) static STRAGGLERS: Grammar = Grammar {
         goal: &[(Quiet, 1), (Commit, 4), (Election, 1)],
     },
     backlog: &[(OutdatedFirst, 1), (Straggles, 2)],
-    stragglers: &[(24, 12), (12, 11), (6, 5)],
+    stragglers: &[(48, 10), (24, 12), (12, 8), (6, 3)],
     copies: &[(0, 12), (1, 3), (4, 3)],
     arrivals: &[(4, 2), (8, 1), (24, 1)],
     strikes: &[(0, 6), (32, 10), (8, 8)],

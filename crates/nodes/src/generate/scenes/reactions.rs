@@ -53,8 +53,11 @@ impl Scenes<'_> {
             Change::Role | Change::Rewrite => 2,
         };
         if self.style.arriving.happens(times, &mut self.rng) {
+            let (next, age) = (world.shared.wire.next_id(), self.style.straggler_age);
             let is_wanted = |it: InFlight| {
-                it.to == node && (change > Change::Nothing || Some(it.from) == sender)
+                it.to == node
+                    && (change > Change::Nothing || Some(it.from) == sender)
+                    && it.id.0 + u64::from(age) <= next.0
             };
             let late = self.straggler(world, is_wanted);
             self.plan(late.map(|it| Move::Deliver(it.id)));

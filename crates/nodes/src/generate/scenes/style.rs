@@ -61,6 +61,8 @@ pub(super) struct Style {
     pub copying: OneIn,
     /// That a straggler arrives after a step of its receiver.
     pub arriving: OneIn,
+    /// Number of later messages for which it waits at least. It does harm only when its ends have moved on.
+    pub straggler_age: u32,
     pub striking: OneIn,
     /// That a client sends a request after a step.
     pub requesting: OneIn,
@@ -80,6 +82,7 @@ impl Style {
             straggling: OneIn(draw(grammar.stragglers, rng)),
             copying: OneIn(draw(grammar.copies, rng)),
             arriving: OneIn(draw(grammar.arrivals, rng)),
+            straggler_age: rng.pick(&[0, 20]),
             striking: OneIn(draw(grammar.strikes, rng)),
             requesting: OneIn(draw(grammar.requests, rng)),
             probing: OneIn(draw(&[(0, 1), (1, 12), (2, 5)], rng)),
