@@ -42,7 +42,7 @@ const TUTORIAL: &[(Ends, &str)] = &[
     (Excerpt(0), "highwater replay --regression findings --variant hardened"),
     (
         Excerpt(1),
-        "highwater search --model isr:distributed --without keep-proposal --seed 1 --out late",
+        "highwater search --model isr:distributed --without keep-proposal --seed 11 --out late",
     ),
     (
         Excerpt(1),
