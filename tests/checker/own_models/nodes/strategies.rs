@@ -94,7 +94,8 @@ fn scenes_obey_lengths_weights_and_faults() {
             let weights = weights.iter().map(|&(name, weight)| (kind(name), weight)).collect();
             let options = SequenceOptions { operations: 30..=35, profile: None, weights };
             let (source, mut kinds) = (source(model, profile, options), Vec::new());
-            for index in 400..600 {
+            // Comebacks seldom stop a node.
+            for index in 400..1000 {
                 let (steps, mut cluster) =
                     (source.draw(1, index, Vec::new()).operations, model.start(0).unwrap());
                 assert!((30..=35).contains(&steps.len()), "{profile} {index}: {steps:?}");
