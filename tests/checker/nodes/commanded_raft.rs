@@ -115,7 +115,7 @@ impl Node for Replica {
                 match lead.rounds.last_mut() {
                     _ if io.now() < lead.lease => self.serve(request, io),
                     Some((begun, reads)) if may_join && io.now() < *begun + LEASE => {
-                        reads.push(request)
+                        reads.push(request);
                     }
                     _ => {
                         lead.rounds.push((io.now(), vec![request]));
@@ -277,7 +277,9 @@ impl Replica {
                     lead.lease = lead.rounds[index].0 + LEASE;
                 }
                 let reads: Vec<_> = lead.rounds.drain(..=index).flat_map(|it| it.1).collect();
-                reads.into_iter().for_each(|read| self.serve(read, io));
+                for read in reads {
+                    self.serve(read, io);
+                }
             }
             _ => {}
         }
