@@ -1,7 +1,7 @@
 //! The beginning of an episode: who is left behind, and how.
 
 use super::grammar::Stage;
-use super::holds::Barrier;
+use super::holds::{Barrier, Kinds};
 use super::parts::{Company, Extent, How};
 use super::style::{Style, draw};
 use super::{Move, Scenes, Side};
@@ -157,16 +157,20 @@ impl Scenes<'_> {
     pub(super) fn separate(&mut self, nodes: Set<Id>) {
         let others = self.simulator.all() - nodes;
         let barriers = [(nodes, others), (others, nodes)];
-        self.holds.barriers.extend(barriers.map(|(from, to)| Barrier { from, to, kinds: None }));
+        self.holds.barriers.extend(barriers.map(|(from, to)| Barrier {
+            from,
+            to,
+            kinds: Kinds::All,
+        }));
         self.absence.away = self.absence.away | nodes;
     }
 
     fn hold(&mut self, behind: Set<Id>, how: How) {
         let mut peers = self.simulator.all() - behind;
         let is_possible = |it| it != Extent::OfController || peers.contains(&Id::CONTROLLER);
-        let mut kinds = None;
+        let mut kinds = Kinds::All;
         match self.style.choose(self.grammar.extent, is_possible, &mut self.rng) {
-            Some(Extent::SomeKinds) => kinds = Some(self.rng.below(u32::MAX)),
+            Some(Extent::SomeKinds) => kinds = Kinds::Half(self.rng.below(u32::MAX)),
             Some(Extent::OnePeer) => peers = pick_node(&mut self.rng, peers).into_iter().collect(),
             Some(Extent::OfController) => peers = [Id::CONTROLLER].into(),
             _ => self.absence.away = self.absence.away | behind,

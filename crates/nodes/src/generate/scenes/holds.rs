@@ -12,16 +12,28 @@ use smallvec::SmallVec;
 pub(super) struct Barrier {
     pub from: Set<Id>,
     pub to: Set<Id>,
-    /// Selects the half of the kinds of messages that it holds; `None` for all.
-    pub kinds: Option<u32>,
+    pub kinds: Kinds,
+}
+
+/// The kinds of messages that a barrier holds.
+#[derive(Clone, Copy)]
+pub(super) enum Kinds {
+    All,
+    /// The number selects them.
+    Half(u32),
+    One(u32),
 }
 
 impl Barrier {
     fn holds(self, wire: &Wire, message: InFlight) -> bool {
-        let is_selected = |salt| mixed(u64::from(wire.content(message).kind() ^ salt)) >> 63 == 0;
+        let kind = || wire.content(message).kind();
         self.from.contains(&message.from)
             && self.to.contains(&message.to)
-            && self.kinds.is_none_or(is_selected)
+            && match self.kinds {
+                Kinds::All => true,
+                Kinds::Half(salt) => mixed(u64::from(kind() ^ salt)) >> 63 == 0,
+                Kinds::One(held) => kind() == held,
+            }
     }
 }
 

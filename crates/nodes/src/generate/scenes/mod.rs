@@ -3,9 +3,10 @@
 //!
 //! An episode consists of *scenes*. A scene has one of the [`causes`], such as a write or a crash. Then the messages
 //! [`flow`] that no [`holds`] keep back, until the views show one of the [`goals`]. Between two steps, there may be
-//! [`reactions`] to the last one.
+//! [`reactions`] to the last one, and to a controller's [`decisions`].
 
 mod causes;
+mod decisions;
 mod endings;
 mod episodes;
 mod flow;

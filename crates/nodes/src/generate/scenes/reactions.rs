@@ -17,7 +17,7 @@ impl Scenes<'_> {
         self.hold_stragglers(world, &seen);
         self.plan_straggler(world, &seen);
         self.consider_strike(&seen);
-        self.consider_deposed_leader(world, &seen);
+        self.consider_decision(world, &seen);
         if self.style.requesting.happens(1, &mut self.rng) {
             let side = self.rng.pick(&[Side::Behind, Side::Others, Side::Others]);
             let nodes = self.side(side);
@@ -77,19 +77,6 @@ impl Scenes<'_> {
         if self.style.striking.happens(times, &mut self.rng) {
             let node = receiver.filter(|_| self.rng.chance(1, 2)).unwrap_or(seen.node);
             self.strike(grammar::STRIKE, node);
-        }
-    }
-
-    /// Sometimes leaves a leader behind before it hears that its controller has replaced it.
-    fn consider_deposed_leader(&mut self, world: &World, seen: &Seen) {
-        if seen.node == Id::CONTROLLER
-            && seen.change == Change::Role
-            && let Some(leader) = self.watch.leader(self.side(Side::Others))
-            && world.assignment(self.simulator).is_some_and(|it| it.leader != Some(leader.into()))
-            && !self.moves.iter().any(|it| matches!(it, Move::Pursue(it) if it.has_candidate()))
-            && self.rng.chance(1, 4)
-        {
-            self.moves = vec![Move::Leave(Some(leader))];
         }
     }
 
