@@ -207,7 +207,7 @@ fn a_search_names_its_first_undecided_run() {
     for (steps, is_enough) in [(50, false), (100_000, true)] {
         let model = design.clone().model().with_recovery_budget(steps, 512);
         let source = Sequences::usual(&model).source(&model, &SequenceOptions::default());
-        let campaign = campaign(&source, 8, model.usual());
+        let campaign = campaign(&source, 32, model.usual());
         let replayed = campaign.range.clone().find_map(|sequence| {
             let verdict = source.draw(campaign.seed, sequence, Vec::new()).verdict();
             let limit = verdict.halted.map(String::from);

@@ -1,9 +1,9 @@
 //! The beginning of an episode: who is left behind, and how.
 
-use super::grammar::Stage;
+use super::grammar::{self, Stage};
 use super::holds::{Barrier, Kinds};
 use super::parts::{Company, Extent, How};
-use super::style::{Style, draw};
+use super::style::{Choice, Style, draw};
 use super::{Move, Scenes, Side};
 use crate::generate::rng::pick_node;
 use crate::interface::step;
@@ -73,6 +73,15 @@ impl Scenes<'_> {
             Move::Pursue(pursuit),
             Move::Scenes(stage, side, rest),
         ]);
+        // An I/O error needs a scene that uses the disk.
+        if self.simulator.declares(step::IO_ERROR)
+            && self.style.favours(step::IO_ERROR.key())
+            && self.rng.chance(1, 2)
+            && let Some(node) = self.choose_node(grammar::FAULT_AT, nodes)
+        {
+            self.note_victim(node);
+            self.plan([Move::At(step::IO_ERROR, node)]);
+        }
         if self.rng.chance(2, 3) {
             self.plan_restarts(world);
         }

@@ -91,9 +91,9 @@ impl Style {
         }
     }
 
-    /// Whether this style favours a kind of messages. So rare kinds straggle too.
-    pub(super) fn favours(&self, kind_of_message: u32) -> bool {
-        mixed(u64::from(kind_of_message ^ self.salt)) >> 62 == 0
+    /// Whether this style favours a kind of messages or of steps, as one style in four does.
+    pub(super) fn favours(&self, kind: u32) -> bool {
+        mixed(u64::from(kind ^ self.salt)) >> 62 == 0
     }
 
     /// One of the possible choices. If the style leaves them all out, it is ignored.
