@@ -1,6 +1,9 @@
 //! Which strategy draws which run of a search.
 
-use super::scenes::{COMEBACKS, Grammar, OUTAGES, READS, REELECTIONS, REJOINS, SCENES, STRAGGLERS};
+use super::scenes::{
+    COMEBACKS, Grammar, INCIDENTS, OUTAGES, READS, REELECTIONS, REJOINS, SCENES, STRAGGLERS,
+};
+use crate::Id;
 use crate::world::Simulator;
 use highwater_engine::search::SequenceOptions;
 
@@ -19,7 +22,7 @@ impl Turn {
 }
 
 /// The strategies. A `--profile` selects the one of its name, or else draws single steps.
-const STRATEGIES: [(&str, Turn); 9] = [
+const STRATEGIES: [(&str, Turn); 10] = [
     ("scenes", Turn::Scenes(&SCENES)),
     ("stragglers", Turn::Scenes(&STRAGGLERS)),
     ("rejoins", Turn::Scenes(&REJOINS)),
@@ -27,6 +30,7 @@ const STRATEGIES: [(&str, Turn); 9] = [
     ("reelections", Turn::Scenes(&REELECTIONS)),
     ("reads", Turn::Scenes(&READS)),
     ("outages", Turn::Scenes(&OUTAGES)),
+    ("incidents", Turn::Scenes(&INCIDENTS)),
     ("steps", Turn::Steps),
     ("guided", Turn::Guided),
 ];
@@ -43,16 +47,23 @@ pub(super) struct Shares([Row; 2]);
 
 #[rustfmt::skip]
 const WITHOUT_CONTROLLER: Shares = Shares([
-    // scenes, stragglers, rejoins, comebacks, reelections, reads, outages, steps, guided
-    [  45,     18,         0,       10,        0,           12,    5,       10,    0],
-    [  20,     11,         0,       10,        0,           10,    3,       6,     40],
+    // scenes, stragglers, rejoins, comebacks, reelections, reads, outages, incidents, steps, guided
+    [  45,     18,         0,       10,        0,           12,    5,       0,         10,    0],
+    [  20,     11,         0,       10,        0,           10,    3,       0,         6,     40],
 ]);
 
 /// Late decisions and reports cause most bugs between nodes and a controller.
 #[rustfmt::skip]
 const WITH_CONTROLLER: Shares = Shares([
-    [  33,     25,         14,      4,         5,           5,     9,       5,     0],
-    [  13,     18,         13,      2,         5,           4,     9,       3,     33],
+    [  33,     25,         14,      4,         5,           5,     9,       0,         5,     0],
+    [  13,     18,         13,      2,         5,           4,     9,       0,         3,     33],
+]);
+
+/// For a controller that takes an operator's commands.
+#[rustfmt::skip]
+const WITH_OPERATOR: Shares = Shares([
+    [  29,     22,         12,      4,         5,           4,     4,       15,        5,     0],
+    [  12,     16,         11,      2,         5,           3,     4,       16,        3,     28],
 ]);
 
 impl Shares {
@@ -66,10 +77,10 @@ impl Shares {
                 only("steps")
             }
             None => {
-                let Self([opening, later]) = if simulator.controller.is_some() {
-                    WITH_CONTROLLER
-                } else {
-                    WITHOUT_CONTROLLER
+                let Self([opening, later]) = match simulator.controller {
+                    None => WITHOUT_CONTROLLER,
+                    Some(_) if simulator.actions(Id::CONTROLLER).count() == 0 => WITH_CONTROLLER,
+                    Some(_) => WITH_OPERATOR,
                 };
                 // Goals that a program declares guide it from the start.
                 Self([
@@ -107,7 +118,7 @@ mod tests {
     #[test]
     fn guided_runs_get_their_share_of_each_stress_period() {
         assert!(
-            [WITH_CONTROLLER, WITHOUT_CONTROLLER]
+            [WITHOUT_CONTROLLER, WITH_CONTROLLER, WITH_OPERATOR]
                 .iter()
                 .flat_map(|it| it.0)
                 .all(|row| row.iter().sum::<u32>() == 100)

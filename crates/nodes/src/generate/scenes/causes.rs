@@ -46,7 +46,9 @@ impl Scenes<'_> {
         let is_possible = |cause| match cause {
             Cause::Write => simulator.has_writes,
             Cause::Read => simulator.has_reads || simulator.weak.has_reads(),
-            Cause::Command | Cause::Appointment => !self.commanded(cause, nodes).is_empty(),
+            Cause::Command | Cause::Appointment | Cause::Administration => {
+                !self.commanded(cause, nodes).is_empty()
+            }
             Cause::Declared => self.declared().next().is_some(),
             Cause::Again => self.last_cause.is_some_and(|it| nodes.contains(&it.1)),
             _ => true,
@@ -64,8 +66,11 @@ impl Scenes<'_> {
     }
 
     fn actions(&self, cause: Cause, node: Id) -> impl Iterator<Item = Action> {
-        let is_meant =
-            move |it: &Action| cause == Cause::Command || matches!(it, Action::WithPeer(_));
+        let is_meant = move |it: &Action| match cause {
+            Cause::Appointment => matches!(it, Action::WithPeer(_)),
+            Cause::Administration => node == Id::CONTROLLER,
+            _ => true,
+        };
         self.simulator.actions(node).filter(is_meant)
     }
 
@@ -97,7 +102,7 @@ impl Scenes<'_> {
             Cause::Heartbeat | Cause::Suspicion => {
                 (cause, self.choose_node(grammar::TIMER_AT, side)?)
             }
-            Cause::Command | Cause::Appointment => {
+            Cause::Command | Cause::Appointment | Cause::Administration => {
                 (cause, self.choose_node(grammar::COMMAND_AT, self.commanded(cause, side))?)
             }
             Cause::Restart | Cause::Declared => (cause, self.choose_node(grammar::FAULT_AT, side)?),
@@ -120,7 +125,7 @@ impl Scenes<'_> {
             }
             Cause::Heartbeat => self.short_timer(world, node),
             Cause::Suspicion => self.long_timer(world, node),
-            Cause::Command | Cause::Appointment => {
+            Cause::Command | Cause::Appointment | Cause::Administration => {
                 self.command(cause, node).filter(|_| world.runs(node))
             }
             Cause::Restart => {

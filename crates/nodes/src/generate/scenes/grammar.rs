@@ -289,6 +289,20 @@ pub(in crate::generate) static OUTAGES: Grammar = Grammar {
     ..SCENES
 };
 
+/// The leader is left alone, and the controller gets one command after another.
+pub(in crate::generate) static INCIDENTS: Grammar = Grammar {
+    lead_in: Stage { scenes: &[(0, 2), (1, 1)], ..OUTAGES.lead_in },
+    who: &[(Follower, 1)],
+    company: &[(Alone, 1), (Most, 5)],
+    onward: Stage {
+        scenes: &[(5, 1), (12, 2)],
+        cause: &[(Unprompted, 1), (Command, 1), (Administration, 12), (Again, 1)],
+        goal: &[(Quiet, 2), (Commit, 4), (IsrChange, 1)],
+    },
+    strikes: &[(0, 1)],
+    ..OUTAGES
+};
+
 /// The scenes of a node that has returned as the leader.
 pub(super) const SECOND_TERM: Stage = Stage {
     scenes: &[(1, 12), (2, 7), (3, 3)],

@@ -22,7 +22,7 @@ mod urges;
 mod watch;
 
 pub(super) use grammar::{
-    COMEBACKS, Grammar, OUTAGES, READS, REELECTIONS, REJOINS, SCENES, STRAGGLERS,
+    COMEBACKS, Grammar, INCIDENTS, OUTAGES, READS, REELECTIONS, REJOINS, SCENES, STRAGGLERS,
 };
 
 use super::Strategy;

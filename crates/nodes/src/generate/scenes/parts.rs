@@ -69,6 +69,8 @@ pub(super) enum Cause {
     Command,
     /// One that names a node, as a transfer of the lead or a change of members does.
     Appointment,
+    /// One that the controller takes, such as a reassignment.
+    Administration,
     /// A node stops, and starts again.
     Restart,
     /// A late message arrives.
