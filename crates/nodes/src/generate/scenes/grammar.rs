@@ -55,8 +55,8 @@ pub(in crate::generate) struct Grammar {
     pub(super) strikes: Part<u32>,
     /// One in this number of steps is followed by a client's request; 0 for none.
     pub(super) requests: Part<u32>,
-    /// When a follower joins the ISR, the leader hears nothing of it and asks again, in one in this number; 0 for never.
-    pub(super) retries: u32,
+    /// One in this number of the requests and decisions by which a follower joins the ISR is late; 0 for none.
+    pub(super) joins: u32,
     /// In one in this number of a program's runs, trials show how its controller elects a chosen node.
     pub(super) trials: u32,
 }
@@ -123,7 +123,7 @@ pub(in crate::generate) static SCENES: Grammar = Grammar {
     arrivals: &[(4, 3), (8, 5), (24, 6)],
     strikes: &[(0, 6), (64, 7), (16, 12)],
     requests: &[(0, 2), (24, 1), (8, 2)],
-    retries: 0,
+    joins: 0,
     trials: 4,
 };
 
@@ -180,7 +180,7 @@ pub(in crate::generate) static REJOINS: Grammar = Grammar {
     stragglers: &[(16, 1), (8, 1)],
     strikes: &[(0, 2), (32, 1)],
     requests: &[(0, 1)],
-    retries: 3,
+    joins: 3,
     ..STRAGGLERS
 };
 

@@ -17,6 +17,10 @@ impl Scenes<'_> {
         self.hold_stragglers(world, &seen);
         self.plan_straggler(world, &seen);
         self.consider_strike(&seen);
+        // Other nodes have enough runs to get there by luck.
+        if self.simulator.keeps_instances() {
+            self.consider_request(world, &seen);
+        }
         self.consider_decision(world, &seen);
         if self.style.requesting.happens(1, &mut self.rng) {
             let side = self.rng.pick(&[Side::Behind, Side::Others, Side::Others]);
