@@ -17,7 +17,9 @@ const ROWS: [(&str, i32, &str, &str); 19] = [
     ("search --variant hardened --sequences 9 --until-covered 99%", 3, "undecided (", "undecided"),
     ("search --variant hardened --sequences 9 --invariant none", 3, "undecided (", "undecided"),
     (
-        "search --model isr:fetch --sequences 1 --ops 1..1 --invariant stale-epoch-rejection",
+        // These steps could make the controller decide, which tests its epochs.
+        "search --model isr:fetch --sequences 1 --ops 1..1 --invariant stale-epoch-rejection \
+         --weights timeout=0,drop=0,crash=0,power_loss=0",
         3,
         "undecided (no invariant",
         "undecided",
