@@ -42,7 +42,7 @@ def test_isr_is_proved_for_any_network_as_in_rust(highwater, examples, code, rul
 def test_a_controller_that_obeys_a_deposed_leader_is_found(highwater, examples, tmp_path):
     source = (examples / "isr.py").read_text()
     obedient = source.replace(
-        "if epoch == self.epoch:\n            self.isr", "if True:\n            self.isr"
+        "if epoch == self.epoch:\n            self.isr", "if isr:\n            self.isr"
     )
     assert obedient != source
     search = "search --sequences 300 --invariant stale-epoch-rejection --shrink-for 1s"
@@ -67,9 +67,9 @@ def test_findings_fail_until_the_bug_is_fixed(highwater, examples, tmp_path):
 
 
 def test_runs_without_recovery_are_counted(highwater, examples):
-    printed = highwater(0, "search --sequences 140 --show-coverage", examples / "fixed_leader.py")
+    printed = highwater(0, "search --sequences 400 --show-coverage", examples / "fixed_leader.py")
     skipped = int(re.search(r"NOT JUDGED in (\d+) sequences: recovery", printed)[1])
-    assert skipped + int(re.search(r"\n  recovery +(\d+)", printed)[1]) == 140
+    assert skipped + int(re.search(r"\n  recovery +(\d+)", printed)[1]) == 400
 
 
 def test_the_first_leader_is_no_election(highwater, examples):

@@ -96,7 +96,7 @@ def test_each_claim_finds_its_bug(
     shutil.copy(examples / "isr.py", tmp_path)
     (tmp_path / "nodes.py").write_text(PROGRAM.format(broker, controller, claims))
     search = "search --sequences 20 --shrink-for 1ms --show-coverage"
-    assert words in highwater(code, search, "nodes.py")
+    assert words in " ".join(highwater(code, search, "nodes.py").split())
 
 
 def test_only_a_given_load_outlasts_an_idle_timer(
