@@ -88,8 +88,9 @@ final class Apis {
     void fetch(FetchRequest request, BiConsumer<FetchResponseData.PartitionData, List<Segments.Batch>> respond) {
         var client = Optional.<ClientMetadata>ofNullable(request.isFromFollower() ? null
             : make(ClientMetadata.DefaultClientMetadata.class, ""));
-        var wanted = new Tuple2<>(PARTITION, request.fetchData(Map.of(PARTITION.topicId(), PARTITION.topic()))
-            .get(PARTITION));
+        // A follower whose log has failed no longer knows the topic's id, and asks by its name.
+        var only = request.fetchData(Map.of(PARTITION.topicId(), PARTITION.topic())).entrySet().iterator().next();
+        var wanted = new Tuple2<>(only.getKey(), only.getValue());
         var open = new Waiting(wanted._2().fetchOffset, request.isFromFollower());
         waiting.add(open);
         unsent.remove(request.replicaId());
