@@ -49,7 +49,11 @@ impl Scenes<'_> {
             (self.simulator.all() - self.absence.slow).into_iter().filter(|&it| world.runs(it));
         let step = working.find_map(|node| {
             let timers = &world.hosts[self.simulator.host_index(node)].timers.set;
-            Some(world.timeout(&self.simulator, node, timers.iter().position(|it| it.ticks == 0)?))
+            let mut pending = (0..timers.len()).filter(|&it| timers[it].ticks == 0);
+            // Work that overlaps may end in any order.
+            let count = pending.clone().count() as u32;
+            let drawn = if count > 1 { self.rng.below(count) } else { 0 };
+            Some(world.timeout(&self.simulator, node, pending.nth(drawn as usize)?))
         });
         self.has_work |= step.is_some();
         step
