@@ -36,7 +36,7 @@ fn merged(first: &Step, second: &Step) -> Option<Step> {
     Some(Step::Wait { ticks: ticks.checked_add(*more)? })
 }
 
-/// Never goes below the smallest size that the user allows: with fewer nodes, most protocols fail trivially.
+/// The size stays, because the steps of a removed node must go with it: see [`without_part`].
 fn simpler_models<N: Node>(model: &Nodes<N>) -> Vec<Nodes<N>> {
     let mut simpler = Vec::new();
     for stress in model.claims.stress().simpler(model.spec()) {
@@ -46,11 +46,6 @@ fn simpler_models<N: Node>(model: &Nodes<N>) -> Vec<Nodes<N>> {
     }
     let is_valid = |it: &Nodes<N>| N::check_config(&it.config, it.setup.nodes).is_ok();
     simpler.extend(model.nearer_to_defaults().into_iter().filter(is_valid));
-    for nodes in model.fewest_nodes().unwrap_or(usize::MAX)..model.setup.nodes {
-        let mut other = model.clone();
-        other.setup.nodes = nodes;
-        simpler.push(other);
-    }
     simpler
 }
 
@@ -59,6 +54,7 @@ fn parts<N: Node>(model: &Nodes<N>) -> usize {
 }
 
 /// Shrinking removes a read, or two nodes at once, because removing one may leave the majority as it is.
+/// It never goes below the smallest size that the user allows: with fewer nodes, most protocols fail trivially.
 fn without_part<N: Node>(
     model: &Nodes<N>,
     steps: &[Step],
