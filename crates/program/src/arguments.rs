@@ -84,6 +84,8 @@ impl Source {
                 command.arg(option).arg(line).env("PYTHONHASHSEED", "0");
                 // Tells a library to guard the standard output at once.
                 command.env("HIGHWATER_NODE", "1");
+                // Code that runs before `hello` needs the folder too.
+                command.env("HIGHWATER_SCRATCH", scratch);
                 // Earlier releases refuse a hello with `notes` or `reports_hidden`, and programs may refuse a request with
                 // a new field.
                 command.env("HIGHWATER_NOTES", "1").env("HIGHWATER_HIDDEN", "1");

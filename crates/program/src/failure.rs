@@ -1,6 +1,7 @@
 //! Failures of the program that are no violations. A violation that was seen before remains the verdict.
 
 use crate::night;
+use crate::program::program;
 use highwater_base::stop;
 use highwater_base::text::printable;
 use highwater_cli::lab::Exit;
@@ -8,6 +9,9 @@ use serde_json::Value;
 use std::io::Write;
 use std::process::ExitCode;
 use std::sync::OnceLock;
+
+const USUAL_CAUSES: &str = "the system's clock, random numbers without a seed, the order of a hash table, threads, \
+                            and variables that nodes share";
 
 /// The first failure that has cut off a run, with its exit code.
 static FIRST: OnceLock<(Exit, String)> = OnceLock::new();
@@ -75,8 +79,8 @@ pub(crate) fn excerpt(line: &str, place: usize) -> String {
     format!("{}{shown}{}", dots(first > 0), dots(rest.next().is_some()))
 }
 
-/// Returns only if two answers to the same step are equal, apart from the field `ignored`.
-pub(crate) fn require_same(step: &str, first: &str, second: &str, ignored: Option<&str>) {
+/// Returns only if two answers to the same step are equal, apart from the fields `ignored`.
+pub(crate) fn require_same(step: &str, first: &str, second: &str, ignored: &[&str]) {
     if first == second {
         return;
     }
@@ -85,7 +89,7 @@ pub(crate) fn require_same(step: &str, first: &str, second: &str, ignored: Optio
         Ok(Value::Object(fields)) => Some(fields),
         _ => None,
     });
-    let [Some(mut one), Some(mut other)] = answers else {
+    let [Some(one), Some(other)] = answers else {
         // A death is no other answer, so what the program has answered holds.
         fail(
             Exit::Nondeterministic,
@@ -96,20 +100,18 @@ pub(crate) fn require_same(step: &str, first: &str, second: &str, ignored: Optio
     if let Some(why) = other.get("error").and_then(Value::as_str) {
         fail(Exit::BadInput, why);
     }
-    if let Some(ignored) = ignored {
-        one.shift_remove(ignored);
-        other.shift_remove(ignored);
-        // As texts, because the order of keys matters.
-        let [one, other] = [one, other].map(|it| Value::Object(it).to_string());
-        if one == other {
-            return;
-        }
+    // As texts, because the order of keys matters.
+    let [one, other] = [one, other].map(|mut fields| {
+        fields.retain(|name, _| !ignored.contains(&name.as_str()));
+        Value::Object(fields).to_string()
+    });
+    if one == other && !ignored.is_empty() {
+        return;
     }
     let why =
         difference(step, first, second, "the program is not deterministic, so no result holds");
-    let causes = "The usual causes are the system's clock, random numbers without a seed, the order of a hash \
-                  table, threads, and variables that nodes share.";
-    end(Exit::Nondeterministic, &format!("{why}\n{causes}"));
+    let causes = program().hello.nondeterminism.map_or(USUAL_CAUSES, |it| it.0);
+    end(Exit::Nondeterministic, &format!("{why}\nThe usual causes are {causes}."));
 }
 
 fn difference(step: &str, first: &str, second: &str, heading: &str) -> String {

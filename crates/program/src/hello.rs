@@ -32,6 +32,11 @@ pub(crate) struct Hello {
     /// Whether a start has `restarts`. A program must ask for that, because it may refuse an unknown field.
     #[serde(default)]
     pub counts_restarts: bool,
+    /// Whether a start has `unsynced`.
+    #[serde(default)]
+    pub counts_unsynced: bool,
+    #[serde(default)]
+    pub warm_start: bool,
     /// Values of parameters, of which each run of a search has one entry.
     #[serde(default)]
     pub draws: Vec<serde_json::Map<String, Json>>,
@@ -59,6 +64,8 @@ pub(crate) struct Hello {
     pub controller_epoch: Option<Text>,
     #[serde(default)]
     pub calls: Calls,
+    /// The usual causes of a step that does not repeat, if the program's library knows better ones.
+    pub nondeterminism: Option<Text>,
     /// Whether an instance takes a changed `config` with any step.
     #[serde(default)]
     pub rereads_config: bool,

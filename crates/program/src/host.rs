@@ -88,7 +88,7 @@ impl Host {
             self.child.send(&lines);
             for (link, line) in sent.into_iter().zip(lines.lines()) {
                 self.child.receive()?;
-                require_same(line, &link.reply.line, &self.child.line, program().shown_field());
+                require_same(line, &link.reply.line, &self.child.line, program().shown_fields());
                 link.reply.is_confirmed.store(true, Relaxed);
             }
         }

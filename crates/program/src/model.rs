@@ -23,6 +23,9 @@ pub(crate) fn of(hello: &Hello) -> Result<Nodes<Remote>, String> {
     if hello.claims().contains(&Claim::CommittedReads) {
         model = model.reading_only_committed();
     }
+    if hello.warm_start {
+        model = model.with_warm_start();
+    }
     model = hello.fewest_nodes.into_iter().fold(model, Nodes::with_sizes_from);
     model = hello.recovery_ticks.into_iter().fold(model, Nodes::with_recovery_ticks);
     model = hello.longest_timeout.into_iter().fold(model, Nodes::with_longest_timeout);
@@ -114,6 +117,10 @@ fn check(hello: &Hello) -> Result<(), String> {
         (
             hello.options.iter().filter(|it| !it.values.is_empty()).count() <= 2000,
             "options: give `values` to at most 2,000",
+        ),
+        (
+            !hello.warm_start || !hello.claims().is_empty(),
+            "warm_start: it needs a claim with clients",
         ),
         (
             hello.options.iter().all(|it| it.values.len() <= 1_000_000),
@@ -256,7 +263,7 @@ fn damaged(step: &str) -> Vec<Disk> {
         before: None,
         flaw: &|_| None,
     };
-    program().step(question).disks.iter().map(|it| Disk([Some(it.clone()), None])).collect()
+    program().step(question, |_| {}).disks.iter().map(|it| Disk([Some(it.clone()), None])).collect()
 }
 
 fn role(role: &Role) -> (&'static [Action], bool) {

@@ -59,6 +59,8 @@ struct Step {
     new_disk: Option<u64>,
     /// In a start, the number of the node's earlier starts, if the program asks for it.
     restarts: u16,
+    /// In a start, the number of writes that a power loss can still take, if the program asks for it.
+    unsynced: usize,
     /// Whether it is a start in a run that ends under load.
     load: bool,
     wants_state: bool,
@@ -106,6 +108,7 @@ impl fmt::Display for Step {
             ("failing", failing.into()),
             ("new_disk", self.new_disk.unwrap_or(0)),
             ("restarts", self.restarts.into()),
+            ("unsynced", self.unsynced as u64),
             ("load", self.load.into()),
         ] {
             if number > 0 {
@@ -176,6 +179,7 @@ impl Remote {
             new_disk: Hosted::restart(io)
                 .filter(|_| !hello.reports_state && Hosted::disk(io).is_none()),
             restarts: if is_start { Hosted::restarts(io) } else { 0 },
+            unsynced: if is_start && hello.counts_unsynced { Hosted::unsynced(io) } else { 0 },
             load: is_start && Hosted::ends_under_load(io),
             wants_state: *form == Form::InstanceWithState
                 || has_instance && hello.reports_state && Hosted::is_told(io),
@@ -195,7 +199,7 @@ impl Remote {
         if *form == Form::ComparedState && !is_start {
             program().compare(question, path, Hosted::reorders(io));
         }
-        let reply = program().step(question);
+        let reply = program().step(question, |output| Hosted::print(io, output));
         let step = Arc::new(step);
         if *form == Form::ComparedState && hello.reports_hidden {
             program().variants[usize::from(stop::is_tentative())].add(own, || Edge {

@@ -159,12 +159,17 @@ impl Program {
         self.limit.get()
     }
 
-    /// The answer to a step.
+    /// The answer to a step. `print` gets the node's output, even if the node fails.
     ///
     /// # Panics
     /// If the node fails in it.
-    pub(crate) fn step(&self, question: Question<'_>) -> Arc<Reply> {
+    pub(crate) fn step(
+        &self,
+        question: Question<'_>,
+        print: impl FnOnce(&[Box<str>]),
+    ) -> Arc<Reply> {
         let reply = self.answer(question);
+        print(&reply.output);
         if let Some(why) = &reply.error {
             fail(Exit::BadInput, why);
         }
@@ -276,14 +281,14 @@ impl Program {
         if again.limit.is_some() {
             return Arc::new(again);
         }
-        require_same(&question.step.to_string(), &reply.line, &again.line, self.shown_field());
+        require_same(&question.step.to_string(), &reply.line, &again.line, self.shown_fields());
         reply.is_confirmed.store(true, Relaxed);
         reply
     }
 
-    /// The field of an answer on which no later step depends. It may differ, as by a random id for a logger.
-    pub(crate) fn shown_field(&self) -> Option<&'static str> {
-        self.form.has_instance().then_some("state")
+    /// The fields of an answer on which no later step depends. They may differ, as by a random id for a logger.
+    pub(crate) fn shown_fields(&self) -> &'static [&'static str] {
+        if self.form.has_instance() { &["output", "state"] } else { &["output"] }
     }
 
     /// A step is to blame for a death only if a new process answers another one.
@@ -345,7 +350,7 @@ impl Program {
 
     fn new_host(&self) -> Box<Host> {
         let child = Child::start(&self.source).unwrap_or_else(|why| self.break_down(why));
-        require_same("hello", &self.greeting, &child.line, None);
+        require_same("hello", &self.greeting, &child.line, &[]);
         Host::new(child)
     }
 }

@@ -23,6 +23,8 @@ pub(crate) struct Reply {
     /// The coverage features of the step, as digests.
     #[serde(deserialize_with = "features")]
     pub features: Vec<u64>,
+    /// What the node has printed, for reports. It may differ when the step is repeated.
+    pub output: Vec<Box<str>>,
     /// An exception or a failed assertion, and its place.
     pub failed: Option<String>,
     pub at: Option<String>,

@@ -16,6 +16,7 @@ use highwater_engine::run::{
 };
 use highwater_engine::scenario::{Expectation, ScenarioFile};
 use highwater_engine::test_scope::Method;
+use highwater_engine::vocabulary::events::OUTPUT;
 use highwater_types::{Fact, NodeId, PropertyId, Selection};
 use serde_json::value::{RawValue, to_raw_value};
 use std::collections::HashMap;
@@ -116,9 +117,15 @@ fn record<M: Checked>(
         let exact = resolved.as_ref().filter(|_| scenario.operations.len() <= EXACT_MAX);
         is_inexact |= exact.is_some_and(|exact| exact != operation);
         let outcome = run.apply(operation);
-        // A model that panicked reports no events.
         let panics = run.failures().iter().any(|failure| failure.property() == NO_PANIC);
-        if let Some(state) = traced.as_mut().filter(|_| !panics) {
+        if let Some(mut state) = traced.take_if(|_| panics) {
+            // Only the node's last words are kept, because the step has not happened.
+            let mut story = Story::default();
+            let _ = caught(|| model.tell(&mut state, operation, &mut story));
+            for line in story.take().into_iter().filter(|it| *it.kind == OUTPUT) {
+                recorder.story.happen(line.kind, line.actor, line.values);
+            }
+        } else if let Some(state) = &mut traced {
             model.tell(state, operation, &mut recorder.story);
         }
         let step = Step {

@@ -5,6 +5,9 @@ use crate::panel::{EventKind, Tone};
 /// Time has passed, or a node reads its clock.
 pub static TIME: EventKind = EventKind { labels: &["{0}"], ..EventKind::new("time", "{}") };
 
+/// A line of a node's own log, or of its stack.
+pub static OUTPUT: EventKind = EventKind { labels: &[""], ..EventKind::new("node_output", "{}") };
+
 /// A request or a node that waits.
 pub static STALL_WAITS: EventKind =
     EventKind { tone: Tone::Bad, ..EventKind::new("stall_waits", "{}") };

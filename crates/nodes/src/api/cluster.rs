@@ -63,6 +63,11 @@ impl<N: Node> Cluster<N> {
         effects: &mut Effects,
         story: Option<&mut Story>,
     ) -> Outcome {
+        if let Step::WarmStart { steps } = *step {
+            return model.warm_start(self, steps, &mut |cluster, step, effects| {
+                cluster.apply(model, step, effects, None)
+            });
+        }
         let apply = || self.world.apply(model.simulator(), step, effects, story);
         let Some(trail) = &mut self.trail else { return apply() };
         trail.push(step);

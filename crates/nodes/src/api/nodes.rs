@@ -146,6 +146,7 @@ impl<N: Node> Nodes<N> {
             fewest: None,
             seeds: if replica.is_replayed { u32::MAX } else { 0 },
             lengths: N::LENGTHS,
+            has_warm_start: false,
             fuzzes_parameters: false,
             renames_nodes: false,
             is_proved_nightly: false,
@@ -177,6 +178,14 @@ impl<N: Node> Nodes<N> {
     #[must_use]
     pub fn with_sizes_from(mut self, fewest: usize) -> Self {
         self.search.fewest = Some(fewest.max(1));
+        self
+    }
+
+    /// Begins most runs of a search with a [`Step::WarmStart`](crate::Step::WarmStart). Call it if the cluster needs
+    /// so many steps before its first write that the drawn faults would all come too early.
+    #[must_use]
+    pub const fn with_warm_start(mut self) -> Self {
+        self.search.has_warm_start = true;
         self
     }
 

@@ -11,6 +11,8 @@ pub(crate) struct SearchSpace {
     pub seeds: u32,
     /// The number of steps in a run of `search`.
     pub lengths: RangeInclusive<u32>,
+    /// [`Nodes::with_warm_start`](crate::Nodes::with_warm_start).
+    pub has_warm_start: bool,
     /// Whether a fuzz input draws its parameters.
     pub fuzzes_parameters: bool,
     /// [`Nodes::symmetric`](crate::Nodes::symmetric).

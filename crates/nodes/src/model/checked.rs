@@ -25,6 +25,11 @@ impl<N: Node> Nodes<N> {
         ghost: &mut Ghost<N>,
         findings: &mut Findings,
     ) -> Outcome {
+        if let Step::WarmStart { steps } = *step {
+            return self.warm_start(cluster, steps, &mut |cluster, step, effects| {
+                self.apply_checked(None, cluster, (step, effects), ghost, findings)
+            });
+        }
         let copy = (OwnGhost::<N>::LOOKS_AT_STEPS && before.is_none()).then(|| cluster.clone());
         cluster.world.note_epochs(self.spec(), step, effects);
         effects.fence = ghost.checks.fence(self.spec(), step);

@@ -9,6 +9,7 @@ mod picture;
 mod recovery;
 mod scope;
 mod shrinking;
+mod warm_start;
 
 use crate::claims::stress::STRESS;
 use crate::generate::fuzz::StepBytes;

@@ -1,5 +1,6 @@
 //! Connects the simplifications of runs to the shrinker.
 
+use super::warm_start;
 use crate::shrink::{reschedule, simplify};
 use crate::{Node, Nodes, Step};
 use highwater_engine::search::shrink::Shrinking;
@@ -16,6 +17,7 @@ pub(super) fn shrinking<N: Node>() -> Shrinking<Nodes<N>> {
         written_out_recovery: |run, awaited| {
             run.model.steps_of_recovery(run.start, &run.operations, awaited)
         },
+        unfolded: warm_start::unfolded,
         rescheduled: |run, target, proceed| {
             reschedule::shorter(&run.model, (run.start, &run.operations), target, proceed)
         },
@@ -61,7 +63,7 @@ fn without_part<N: Node>(
     part: usize,
 ) -> Option<(Nodes<N>, Vec<Step>)> {
     let Some(pair) = part.checked_sub(simplify::READS_MAX) else {
-        return Some((model.clone(), simplify::without_read(steps, part)?));
+        return Some((model.clone(), simplify::without_read(model, steps, part)?));
     };
     let mut other = model.clone();
     let pair = [pair / model.setup.nodes, pair % model.setup.nodes];
@@ -71,6 +73,6 @@ fn without_part<N: Node>(
 }
 
 fn renamed<N: Node>(model: &Nodes<N>, steps: &[Step]) -> (Nodes<N>, Vec<Step>) {
-    let renumbered = simplify::renumbered(model.simulator(), steps);
+    let renumbered = simplify::renumbered(model, steps);
     (model.clone(), renumbered.unwrap_or_else(|| steps.to_vec()))
 }

@@ -4,7 +4,7 @@
 //! | module | its job |
 //! |-|-|
 //! | [`driver`] | takes all steps, and keeps the clock, the lasting faults and the log of requests |
-//! | [`scripts`] | play the usual recovery, load and failover |
+//! | [`scripts`] | play the usual recovery, load and failover, and the warm start of a run |
 //! | [`liveness`] | plays a test of `responsive`, and observes the cluster |
 //! | [`clients`] | send the requests of a liveness test, retry and back off |
 //! | [`judge`] | turns observations into a verdict |
@@ -36,6 +36,11 @@ use scripts::Recovery;
 /// Plays the recovery of a run, with its stress.
 pub(crate) fn recover(spec: Spec<'_>, executor: &mut dyn Executor) -> Result<Recovered, Halt> {
     play(&mut Driver::new(spec, executor))
+}
+
+/// Plays a warm start.
+pub(crate) fn warm_start(spec: Spec<'_>, executor: &mut dyn Executor) -> Result<(), Halt> {
+    scripts::warm_start::play(&mut Driver::new(spec, executor))
 }
 
 fn play(driver: &mut Driver<'_>) -> Result<Recovered, Halt> {

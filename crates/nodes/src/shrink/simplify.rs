@@ -1,10 +1,10 @@
 //! Simpler steps, for shrinking.
 
+use crate::world::Effects;
 use crate::world::setup::Setup;
-use crate::world::{Effects, Simulator, World};
-use crate::{Id, Read, Step, Value};
+use crate::{Id, Node, Nodes, Read, Step, Value};
 use highwater_base::panics::caught;
-use highwater_engine::model::{Operation, Outcome};
+use highwater_engine::model::{Model, Operation, Outcome};
 
 /// Adds simpler forms of a step: a milder fault, a strong write, or the same step with choice 0.
 pub(crate) fn simpler(step: &Step, simpler: &mut Vec<Step>) {
@@ -53,13 +53,17 @@ pub(crate) const READS_MAX: usize = 8;
 
 /// The steps with a write in place of read number `read`, from 0. Where reads go through the log, a violation is easier
 /// to follow with values than with blank entries.
-pub(crate) fn without_read(steps: &[Step], read: usize) -> Option<Vec<Step>> {
+pub(crate) fn without_read<N: Node>(
+    model: &Nodes<N>,
+    steps: &[Step],
+    read: usize,
+) -> Option<Vec<Step>> {
     let mut steps = steps.to_vec();
     let step = steps.iter_mut().filter(|step| matches!(step, Step::Read { .. })).nth(read)?;
     if let Step::Read { node, choice, .. } = *step {
         *step = Step::Write { node, value: Value::new(0), choice };
     }
-    Some(with_new_numbers(steps))
+    Some(with_new_numbers(model, steps))
 }
 
 /// Removes two nodes, or one if they are equal; the last nodes take their numbers. `None` unless the later node comes
@@ -99,8 +103,15 @@ pub(crate) fn without_nodes(
 }
 
 /// The steps with their requests numbered in order. Messages keep their names, which may become inexact.
-pub(crate) fn with_new_numbers(mut steps: Vec<Step>) -> Vec<Step> {
-    let mut values = Value::all(Value::COUNT);
+pub(crate) fn with_new_numbers<N: Node>(model: &Nodes<N>, mut steps: Vec<Step>) -> Vec<Step> {
+    let used_by = |warm_start| {
+        let mut cluster = model.start(0)?;
+        model.apply(&mut cluster, warm_start);
+        Some(cluster.world.shared.clients.writes)
+    };
+    let warm_start = steps.first().filter(|it| matches!(it, Step::WarmStart { .. }));
+    let used = warm_start.and_then(|it| caught(|| used_by(it)).ok()?).unwrap_or(0);
+    let mut values = Value::all(Value::COUNT).skip(used.into());
     let mut reads = (1..=u16::MAX).map(Read);
     for step in &mut steps {
         step.renumber(|| values.next(), || reads.next());
@@ -109,27 +120,28 @@ pub(crate) fn with_new_numbers(mut steps: Vec<Step>) -> Vec<Step> {
 }
 
 /// The same run with requests numbered without gaps, in which each step names exactly the message that it takes.
-pub(crate) fn renumbered(simulator: Simulator<'_>, steps: &[Step]) -> Option<Vec<Step>> {
-    let mut old = World::start(simulator, 0, None)?;
+pub(crate) fn renumbered<N: Node>(model: &Nodes<N>, steps: &[Step]) -> Option<Vec<Step>> {
+    let mut old = model.start(0)?.without_trail();
     let mut new = old.clone();
     let mut renumbered = Vec::new();
     for step in steps {
-        let before = old.shared.wire.clone();
+        let before = old.world.shared.wire.clone();
         let mut effects = Effects::default();
-        let outcome = caught(|| old.apply(simulator, step, &mut effects, None));
+        let outcome = caught(|| old.apply(model, step, &mut effects, None));
         if outcome.as_ref().is_ok_and(Outcome::is_refused) {
             continue;
         }
         let mut same = effects.into_offered(step.clone());
-        let clients = &new.shared.clients;
+        let clients = &new.world.shared.clients;
         same.renumber(|| clients.next_value(), || clients.next_read())?;
         if let Some((from, to, message)) = same.message_mut() {
             // Both runs send corresponding messages in the same order.
             let taken = before.find(from, to, message, false)?;
             let index = before.between(from, to).position(|it| it.position == taken.position)?;
-            *message = new.shared.wire.name(new.shared.wire.between(from, to).nth(index)?);
+            *message =
+                new.world.shared.wire.name(new.world.shared.wire.between(from, to).nth(index)?);
         }
-        let _ = caught(|| new.apply(simulator, &same, &mut Effects::default(), None));
+        let _ = caught(|| new.apply(model, &same, &mut Effects::default(), None));
         renumbered.push(same);
     }
     Some(renumbered)

@@ -54,6 +54,8 @@ impl Simulator<'_> {
                 self.faults.has(fault)
                     && (kind != step::UNEVEN_POWER_LOSS || self.storage.files.is_some())
             }
+            // It is never offered or drawn among the other steps.
+            None if kind == step::WARM_START => false,
             None if step::is_weak(kind) => self.weak.has(kind),
             None => self.drift().is_some_and(|drift| kind == step::WAIT || drift > 0),
         }

@@ -91,6 +91,10 @@ fn shrinking<M: Checked>() -> Shrinking<AnyModel> {
             let write_out = own::<M>(&scenario.model).written_out_recovery;
             untyped::<M>(write_out(&AnyModel::scenario_of(scenario), awaited))
         },
+        unfolded: |scenario, violated| {
+            let unfold = own::<M>(&scenario.model).unfolded;
+            unfold(&AnyModel::scenario_of(scenario), violated).map(untyped::<M>)
+        },
         rescheduled: |scenario, target, proceed| {
             let reschedule = own::<M>(&scenario.model).rescheduled;
             reschedule(&AnyModel::scenario_of(scenario), target, proceed).map(untyped::<M>)

@@ -9,7 +9,7 @@ use crate::{ActorState, Picture, State, Step};
 use highwater_base::debug_text;
 use highwater_engine::model::notable_answer;
 use highwater_engine::panel::{EventKind, Fate, Look, Message, Tone};
-use highwater_engine::vocabulary::events::STALL_HEADING;
+use highwater_engine::vocabulary::events::{OUTPUT, STALL_HEADING};
 
 /// Minimum width of a readable lane.
 const LANE_MIN: usize = 10;
@@ -209,6 +209,7 @@ impl<'p> Lanes<'p> {
             }
             match event.actor {
                 None => self.across(&at, "", &words),
+                Some(_) if *kind == OUTPUT => self.across(">", DIM, &words),
                 Some(place) => self.remark(&at, place, (style_of(kind.tone), words), mark),
             }
         }

@@ -31,6 +31,8 @@ pub struct Shrinking<M: Model> {
     /// The recovery phase of a run as ordinary operations, so that a scenario can show a violation of that phase. They
     /// may end once this property is violated.
     pub written_out_recovery: fn(&Scenario<M>, Option<PropertyId>) -> Operations<M>,
+    /// If the last operation stands for many, and violates this property: the run with the last ones written out.
+    pub unfolded: fn(&Scenario<M>, PropertyId) -> Option<Operations<M>>,
     /// A shorter run with the same violation, and another order of operations. Asked when no operation can be removed
     /// any more. Gives up once the closure returns false.
     pub rescheduled: fn(&Scenario<M>, &Target, &mut dyn FnMut() -> bool) -> Option<Operations<M>>,
@@ -65,6 +67,7 @@ impl<M: Model> Default for Shrinking<M> {
             without_part: |_, _, _| None,
             renamed: |model, operations| (model.clone(), operations.to_vec()),
             written_out_recovery: |_, _| Vec::new(),
+            unfolded: |_, _| None,
             rescheduled: |_, _, _| None,
         }
     }

@@ -133,6 +133,10 @@ impl<'g, J> Shrinker<'g, J> {
             case = written_out;
         }
         self.simplify(&mut case);
+        if let Some(unfolded) = stop::attempt_with_overtime(|| self.unfold(&case)).flatten() {
+            case = unfolded;
+            self.simplify(&mut case);
+        }
         if !self.keep_schedule && stop::attempt(|| reschedule::run(self, &mut case)) == Some(true) {
             self.simplify(&mut case);
         }
@@ -185,6 +189,18 @@ impl<'g, J> Shrinker<'g, J> {
         let longer = [operations.clone(), recovery].concat();
         let target = Target { phase: Phase::Operations, ..self.target };
         self.try_target(&case.scenario.with(longer), &target)
+    }
+
+    /// Shows the steps before a violation that happens inside of an operation.
+    fn unfold<M: Checked>(&mut self, case: &Case<M>) -> Option<Case<M>>
+    where
+        J: Judge<M>,
+    {
+        if self.target.phase != Phase::Operations {
+            return None;
+        }
+        let unfolded = Shrinking::usual(&case.scenario.model).unfolded;
+        self.try_case(&case.scenario.with(unfolded(&case.scenario, self.target.property)?))
     }
 
     /// Runs a scenario. If it violates the target, returns it up to the violation.

@@ -4,6 +4,7 @@ use crate::interface::faults::Attribute;
 use crate::world::declarations::{Draw, Hosted};
 use crate::world::setup::Role;
 use crate::{Fault, Io, Node, Nodes};
+use highwater_engine::vocabulary::events::OUTPUT;
 
 impl Hosted {
     /// Applies the description to a model that is otherwise complete.
@@ -43,6 +44,19 @@ impl Hosted {
     pub fn check<N: Node>(io: &mut Io<'_, N>, name: &str, violation: Option<&str>) {
         let invariant = io.context.setup.declared.properties().find(|it| it.name() == name);
         io.context.effects.checks.extend(invariant.map(|it| (it, violation.map(str::to_owned))));
+    }
+
+    /// Attaches what the node has printed to this step in reports.
+    pub fn print<N: Node>(io: &mut Io<'_, N>, lines: &[Box<str>]) {
+        let actor = Some(io.context.setup.host_index(io.id()));
+        if let Some(story) = &mut io.context.story {
+            lines.iter().for_each(|line| story.happen(&OUTPUT, actor, [(&**line).into()]));
+        }
+    }
+
+    /// The number of the node's writes that a power loss can still take.
+    pub fn unsynced<N: Node>(io: &Io<'_, N>) -> usize {
+        io.disk.unsynced()
     }
 
     /// The content of the node's disk.

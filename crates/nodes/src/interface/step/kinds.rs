@@ -69,6 +69,7 @@ kinds! {
     LEADER_WRITE: weighing(4).counting_as(WRITE),
     LEADER_READ: weighing(2).counting_as(READ),
     LOCAL_READ: weighing(2).counting_as(READ),
+    WARM_START: weighing(0).counting_as(TIMEOUT),
 }
 
 /// The kind with this name in [`Step::NAMES`], in any case. A constant with another name does not compile.

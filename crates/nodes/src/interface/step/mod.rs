@@ -72,6 +72,8 @@ operations! {
         LeaderRead "LEADER read {read} at {node}{choice}" { node: Id, read: Read, choice: u8 as Choice },
         /// A client asks a node to read at the level `LOCAL`.
         LocalRead "LOCAL read {read} at {node}{choice}" { node: Id, read: Read, choice: u8 as Choice },
+        /// The cluster runs without faults until a write has succeeded, or else for this number of steps.
+        WarmStart "warm start: no faults {steps}" { steps: Option<u16> as Bare },
     }
 }
 
@@ -105,7 +107,7 @@ impl Step {
             | Self::UnevenPowerLoss { node, .. }
             | Self::Restart { node, .. } => Some(node),
             Self::Partition { nodes } | Self::Drift { slow: nodes } => nodes.first(),
-            Self::Tick | Self::Heal | Self::Wait { .. } => None,
+            Self::Tick | Self::Heal | Self::Wait { .. } | Self::WarmStart { .. } => None,
         }
     }
 
@@ -185,7 +187,7 @@ impl Step {
             Self::Partition { nodes } | Self::Drift { slow: nodes } => {
                 *nodes = nodes.iter().map(swapped).collect();
             }
-            Self::Tick | Self::Heal | Self::Wait { .. } => {}
+            Self::Tick | Self::Heal | Self::Wait { .. } | Self::WarmStart { .. } => {}
         }
     }
 

@@ -1,6 +1,7 @@
 //! Fields of steps in files and texts, where the default would be noisy.
 
 use crate::Id;
+use highwater_base::text::counted;
 use highwater_engine::model::BadOperation;
 use highwater_engine::model::rows::{FromJson, Supplies, ToJson, ToWords, Visits};
 use std::borrow::Cow;
@@ -29,7 +30,7 @@ impl<N> Supplies<u8, Choice> for FromJson<N> {
     }
 }
 
-/// Spells an action and its peer: texts have no quotes, and an absent peer is omitted.
+/// Spells an action, its peer, and the steps of a warm start: texts have no quotes, and files omit what is absent.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Bare;
 
@@ -68,5 +69,26 @@ impl<N> Supplies<Cow<'static, str>, Bare> for FromJson<N> {
 impl<N> Supplies<Option<Id>, Bare> for FromJson<N> {
     fn supply(&mut self, field: &'static str) -> Result<Option<Id>, BadOperation> {
         <Self as Supplies<Option<Id>>>::supply(self, field)
+    }
+}
+
+impl<N> Visits<Option<u16>, Bare> for ToJson<N> {
+    fn visit(&mut self, field: &'static str, steps: &Option<u16>) {
+        if let Some(steps) = *steps {
+            self.put(field, steps);
+        }
+    }
+}
+
+impl<N> Visits<Option<u16>, Bare> for ToWords<N> {
+    fn visit(&mut self, field: &'static str, steps: &Option<u16>) {
+        let length = steps.map(|steps| format!("for {}", counted(steps, "step")));
+        self.put(field, length.as_deref().unwrap_or("until a write succeeds"));
+    }
+}
+
+impl<N> Supplies<Option<u16>, Bare> for FromJson<N> {
+    fn supply(&mut self, field: &'static str) -> Result<Option<u16>, BadOperation> {
+        <Self as Supplies<Option<u16>>>::supply(self, field)
     }
 }

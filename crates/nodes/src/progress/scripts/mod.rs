@@ -3,6 +3,7 @@
 mod idle_timers;
 mod load;
 mod usual;
+pub(super) mod warm_start;
 
 pub(super) use usual::Recovery;
 

@@ -28,19 +28,19 @@ pub(in crate::progress) struct Recovery {
 
 /// The client of [`Recovery::serve`].
 #[derive(Default)]
-struct Client {
+pub(super) struct Client {
     attempts: u64,
     /// The attempts that have outlasted every timer.
     rounds: u64,
-    next_attempt: u64,
+    pub next_attempt: u64,
     /// Whether its last attempt was a read.
     was_read: Option<bool>,
 }
 
 /// The number of ticks that a client waits for an answer.
-struct Patience {
+pub(super) struct Patience {
     first: u64,
-    full: u64,
+    pub full: u64,
 }
 
 impl Recovery {
@@ -222,7 +222,7 @@ impl Recovery {
 
 impl Client {
     /// Asks one node after the other, until one does not refuse at once.
-    fn ask(&self, driver: &mut Driver<'_>, kind: RequestKind) -> Result<(), Halt> {
+    pub(super) fn ask(&self, driver: &mut Driver<'_>, kind: RequestKind) -> Result<(), Halt> {
         let nodes = driver.simulator.nodes;
         let down = driver.world().shared.down;
         let first = self.attempts as usize;
@@ -236,7 +236,7 @@ impl Client {
         Ok(())
     }
 
-    fn back_off(&mut self, now: u64, patience: &Patience) {
+    pub(super) fn back_off(&mut self, now: u64, patience: &Patience) {
         let wait = (patience.first << (self.attempts / 4).min(24)).min(patience.full);
         self.attempts += 1;
         self.rounds += u64::from(wait == patience.full);
@@ -247,7 +247,7 @@ impl Client {
 impl Patience {
     /// The longest timer may be an idle one, such as that of retention, so the first wait depends on the shortest.
     /// It is never longer than a timer can be, whatever the model states.
-    fn of(driver: &Driver<'_>) -> Self {
+    pub(super) fn of(driver: &Driver<'_>) -> Self {
         let least = driver.claims.stated_timeout();
         let lengths =
             driver.world().timers().map(|timer| u64::from(timer.ticks)).filter(|&ticks| ticks > 0);
