@@ -41,7 +41,7 @@ func (d Data) isOfTarget(err error) bool {
 	if err == nil {
 		return false
 	}
-	if mismatch, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
+	if mismatch := (*json.UnmarshalTypeError)(nil); errors.As(err, &mismatch) {
 		// Every key is a string, so a type that takes none cannot be the key of a map.
 		rest := d[min(int(mismatch.Offset), len(d)):]
 		isKey := mismatch.Value == "string" && bytes.HasPrefix(bytes.TrimSpace(rest), []byte(":"))

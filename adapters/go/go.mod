@@ -1,3 +1,3 @@
 module highwater
 
-go 1.27
+go 1.25

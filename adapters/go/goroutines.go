@@ -1,6 +1,7 @@
 package highwater
 
 import (
+	"highwater/internal/process"
 	"regexp"
 	"runtime"
 	"runtime/metrics"
@@ -43,7 +44,11 @@ var (
 // patience is the number of turns, some seconds in all, in which a running goroutine must end.
 const patience = 200
 
+// newGoroutineWatch returns nil if goroutines are simulated.
 func newGoroutineWatch() *goroutineWatch {
+	if process.SimulatesGoroutines {
+		return nil
+	}
 	w := &goroutineWatch{exempt: map[string]bool{}}
 	w.exemptAll(otherGoroutines())
 	return w
@@ -53,7 +58,7 @@ func newGoroutineWatch() *goroutineWatch {
 // It reports each goroutine once.
 func (w *goroutineWatch) outliving() (place string) {
 	// A goroutine that its step has waited for may have yet to return, so the running ones get turns.
-	for turn := 0; takeCensus() != w.census; turn++ {
+	for turn := 0; w != nil && takeCensus() != w.census; turn++ {
 		all := otherGoroutines()
 		runs, isUnawaited := false, false
 		place = ""

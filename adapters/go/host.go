@@ -231,6 +231,9 @@ func (i *instance) reply(model *Model) []byte {
 	if i.io.step.flaw != "" {
 		return encode(object{"error": i.io.step.flaw})
 	}
+	if len(i.io.step.output) > 0 {
+		line = fmt.Appendf(line, `,"output":%s`, encode(i.io.step.output))
+	}
 	return append(line, '}')
 }
 

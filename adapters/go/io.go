@@ -21,6 +21,7 @@ type IO struct {
 type stepState struct {
 	circumstances
 	effects []byte
+	output  []string
 	stopped bool
 	flaw    string // describes the first argument that Highwater cannot take
 }
@@ -102,6 +103,11 @@ func (io *IO) Now() time.Duration {
 
 // ScratchDir returns a temporary folder, which all nodes of this process share.
 func (io *IO) ScratchDir() string { return io.host.scratch }
+
+// Logf attaches a line to this step in reports.
+func (io *IO) Logf(format string, arguments ...any) {
+	io.step.output = append(io.step.output, fmt.Sprintf(format, arguments...))
+}
 
 // Message is an outgoing message. Only Kind is required.
 type Message struct {

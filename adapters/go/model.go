@@ -36,6 +36,8 @@ type Model struct {
 	Files [2]string `json:"files,omitzero"`
 	// Steps is the minimum and maximum length of a run.
 	Steps [2]uint32 `json:"steps,omitzero"`
+	// WarmStart begins most runs after a first write has succeeded without faults.
+	WarmStart bool `json:"warm_start,omitempty"`
 	// RecoveryTicks limits the recovery phase.
 	RecoveryTicks uint32 `json:"recovery_ticks,omitempty"`
 	// RecoveryBudget is the most steps of a recovery, and the messages in flight that can be a storm.

@@ -5,19 +5,17 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"highwater/internal/process"
 	"io"
 	"os"
 	"runtime"
 	"runtime/debug"
-	"sync"
 )
-
-var answers = sync.OnceValues(takeStdout)
 
 // Highwater sets the variable, so that output before Serve is redirected too.
 func init() {
 	if os.Getenv("HIGHWATER_NODE") != "" {
-		_, _ = answers() // Serve reports an error
+		_, _ = process.Answers() // Serve reports an error
 	}
 }
 
@@ -29,9 +27,9 @@ func Serve(model Model) {
 	if os.Getenv("GOGC") == "" {
 		debug.SetGCPercent(400)
 	}
-	output, err := answers()
+	output, err := process.Answers()
 	if err == nil {
-		err = ServeStreams(model, stdin{}, output)
+		err = ServeStreams(model, process.Stdin{}, output)
 	}
 	if err != nil {
 		fmt.Fprintf(os.Stderr, "%v; run this program by `highwater search --program`\n", err)

@@ -1,4 +1,4 @@
-package highwater
+package process
 
 import (
 	"os"
@@ -17,10 +17,10 @@ func takeStdout() (*os.File, error) {
 	return os.NewFile(uintptr(descriptor), "answers"), syscall.Dup3(syscall.Stderr, syscall.Stdout, 0)
 }
 
-// stdin reads without telling Go's scheduler, which would wake other threads for each step.
-type stdin struct{}
+// Stdin reads without telling Go's scheduler, which would wake other threads for each step.
+type Stdin struct{}
 
-func (stdin) Read(buffer []byte) (int, error) {
+func (Stdin) Read(buffer []byte) (int, error) {
 	for {
 		count, _, errno := syscall.RawSyscall(syscall.SYS_READ, uintptr(syscall.Stdin),
 			uintptr(unsafe.Pointer(unsafe.SliceData(buffer))), uintptr(len(buffer)))

@@ -1,6 +1,6 @@
 //go:build !linux
 
-package highwater
+package process
 
 import "os"
 
@@ -11,6 +11,7 @@ func takeStdout() (*os.File, error) {
 	return output, nil
 }
 
-type stdin struct{}
+// Stdin reads standard input.
+type Stdin struct{}
 
-func (stdin) Read(buffer []byte) (int, error) { return os.Stdin.Read(buffer) }
+func (Stdin) Read(buffer []byte) (int, error) { return os.Stdin.Read(buffer) }

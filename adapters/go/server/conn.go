@@ -1,0 +1,185 @@
+//go:build linux
+
+package server
+
+import (
+	"cmp"
+	"highwater"
+	"highwater/server/internal/sim"
+	"io"
+	"net"
+	"os"
+	"slices"
+	"syscall"
+	"time"
+)
+
+const (
+	// An end repeats what is not acknowledged after resendTime, and then ever more slowly, up to idleTime.
+	// An idle end asks after idleTime, like Go's keep-alive. After silenceTime without an answer, it gives up.
+	resendTime, idleTime, silenceTime = 2 * time.Second, 15 * time.Second, 150 * time.Second
+	// unacknowledgedMax limits a connection's buffer. A write never blocks.
+	unacknowledgedMax = 4 << 20
+)
+
+// conn is one end of a connection. Like TCP, it delivers each byte once and in order, whatever the network does.
+// Segments carry acknowledgments along, because a message for each would double the steps of a run.
+type conn struct {
+	waiter
+	network       *network
+	peer          highwater.ID
+	local, remote *net.TCPAddr
+	// The names of the two ends. That of the peer is empty while this end dials.
+	name, peerName string
+	isAccepted     bool
+	// err says why the connection is broken.
+	err error
+
+	// unacknowledged begins at the offset acknowledged. The peer has been sent all before the offset sent.
+	unacknowledged      []byte
+	acknowledged, sent  int
+	hasEnded            bool // no further bytes will be written
+	mustSend, mustProbe bool
+	writeDeadline       time.Time
+
+	unread       []byte
+	received     int
+	early        []segment
+	hasPeerEnded bool
+
+	heard, probed time.Time
+}
+
+func (c *conn) Read(buffer []byte) (int, error) {
+	err := c.await(func() bool { return len(c.unread) > 0 || len(buffer) == 0 || c.hasPeerEnded || c.err != nil })
+	switch {
+	case err != nil || len(buffer) == 0:
+		return 0, err
+	case len(c.unread) > 0:
+		count := copy(buffer, c.unread)
+		c.unread = c.unread[count:]
+		return count, nil
+	case c.hasPeerEnded:
+		return 0, io.EOF
+	}
+	return 0, os.NewSyscallError("read", c.err)
+}
+
+func (c *conn) Write(data []byte) (int, error) {
+	switch {
+	case c.isClosed:
+		return 0, net.ErrClosed
+	case hasPassed(c.writeDeadline):
+		return 0, os.ErrDeadlineExceeded
+	case c.err != nil || c.hasEnded:
+		return 0, os.NewSyscallError("write", cmp.Or[error](c.err, syscall.EPIPE))
+	case len(c.unacknowledged)+len(data) > unacknowledgedMax:
+		sim.Refuse("more than 4 MiB on their way in one connection; make the server's batches smaller")
+	}
+	c.unacknowledged = append(c.unacknowledged, data...)
+	c.transmitLocally()
+	return len(data), nil
+}
+
+func (c *conn) CloseWrite() error {
+	if c.isClosed {
+		return net.ErrClosed
+	}
+	c.mustSend, c.hasEnded = c.mustSend || !c.hasEnded, true
+	c.transmitLocally()
+	return nil
+}
+
+func (c *conn) Close() error {
+	_ = c.CloseWrite() // the waiter has the same error
+	return c.waiter.Close()
+}
+
+func (c *conn) LocalAddr() net.Addr                { return c.local }
+func (c *conn) RemoteAddr() net.Addr               { return c.remote }
+func (c *conn) SetReadDeadline(t time.Time) error  { return c.waiter.SetDeadline(t) }
+func (c *conn) SetWriteDeadline(t time.Time) error { c.writeDeadline = t; return nil }
+func (c *conn) SetDeadline(t time.Time) error      { c.writeDeadline = t; return c.SetReadDeadline(t) }
+
+func (c *conn) abort(err error) {
+	c.err = err
+	c.wake()
+}
+
+// isOver reports whether the network can forget this end. It then answers the peer by a reset.
+func (c *conn) isOver() bool { return c.err != nil || c.isClosed && len(c.unacknowledged) == 0 }
+
+func (c *conn) hear() { c.heard, c.probed = time.Now(), time.Now() }
+
+func (c *conn) receive(s segment) {
+	switch {
+	case s.IsReset && c.peerName == "":
+		c.abort(syscall.ECONNREFUSED)
+		return
+	case s.IsReset:
+		c.abort(syscall.ECONNRESET)
+		return
+	}
+	c.peerName, c.mustSend = s.From, c.mustSend || s.IsProbe
+	c.hear()
+	c.acknowledge(s.Received)
+	if len(s.Data) > 0 || s.HasEnded {
+		c.early = append(c.early, s)
+	}
+	slices.SortStableFunc(c.early, func(one, other segment) int { return one.Offset - other.Offset })
+	for ; len(c.early) > 0 && c.early[0].Offset <= c.received; c.early = c.early[1:] {
+		next := c.early[0]
+		fresh := next.Data[min(c.received-next.Offset, len(next.Data)):]
+		c.unread, c.received = append(c.unread, fresh...), c.received+len(fresh)
+		c.hasPeerEnded = c.hasPeerEnded || next.HasEnded
+	}
+	c.wake()
+}
+
+func (c *conn) acknowledge(offset int) {
+	if offset > c.acknowledged {
+		c.unacknowledged, c.acknowledged = c.unacknowledged[offset-c.acknowledged:], offset
+	}
+}
+
+func (c *conn) keepAlive(now time.Time) {
+	interval := idleTime
+	if len(c.unacknowledged) > 0 || c.peerName == "" {
+		interval = min(resendTime+c.probed.Sub(c.heard), idleTime)
+	}
+	switch {
+	case c.peer == c.network.id || c.err != nil:
+	case now.Sub(c.heard) >= silenceTime:
+		c.abort(syscall.ETIMEDOUT)
+	case now.Sub(c.probed) >= interval:
+		c.probed, c.mustProbe = now, true
+	}
+}
+
+// takeSegment returns what this end has to send, if anything.
+func (c *conn) takeSegment() (outgoing, bool) {
+	end := c.acknowledged + len(c.unacknowledged)
+	if c.err != nil || !c.mustSend && !c.mustProbe && c.sent == end {
+		return outgoing{}, false
+	}
+	s := segment{From: c.name, To: c.peerName, Offset: c.sent, Received: c.received, HasEnded: c.hasEnded, IsProbe: c.mustProbe}
+	if c.mustProbe {
+		s.Offset = c.acknowledged
+	}
+	if s.Data = c.unacknowledged[s.Offset-c.acknowledged:]; c.peerName == "" {
+		s.FromPort, s.ToPort = c.local.Port, c.remote.Port
+	}
+	c.sent, c.mustSend, c.mustProbe = end, false, false
+	return outgoing{segment: s, to: c.peer, isReply: c.isAccepted}, true
+}
+
+// transmitLocally serves a connection within the node at once, and without loss.
+func (c *conn) transmitLocally() {
+	if c.peer != c.network.id {
+		return
+	}
+	if sent, ok := c.takeSegment(); ok {
+		c.acknowledge(c.sent)
+		c.network.receive(c.peer, sent.segment)
+	}
+}
