@@ -1,5 +1,11 @@
 package highwater
 
+import (
+	"bytes"
+	"encoding/json"
+	"strconv"
+)
+
 // View is the part of a node's state that invariants and pictures use.
 type View struct {
 	// Log is nil for a node without one.
@@ -67,16 +73,16 @@ type Applied struct {
 // wireLog adds the fields that the protocol has as arrays.
 type wireLog struct {
 	Log
-	Entries  [][2]any `json:"entries"`
-	Snapshot []any    `json:"snapshot,omitempty"`
-	Applied  []any    `json:"applied,omitempty"`
+	Entries  json.RawMessage `json:"entries"`
+	Snapshot []any           `json:"snapshot,omitempty"`
+	Applied  []any           `json:"applied,omitempty"`
 }
 
 func (l *Log) wire() *wireLog {
 	if l == nil {
 		return nil
 	}
-	w := &wireLog{Log: *l, Entries: make([][2]any, len(l.Entries))}
+	w := &wireLog{Log: *l, Entries: l.encodeEntries()}
 	epoch := func(epoch uint64) any {
 		if l.WithoutEpochs {
 			return nil
@@ -86,9 +92,6 @@ func (l *Log) wire() *wireLog {
 	if l.Snapshot != (Snapshot{}) {
 		w.Snapshot = []any{epoch(l.Snapshot.Epoch), l.Snapshot.Entries}
 	}
-	for i, entry := range l.Entries {
-		w.Entries[i] = [2]any{epoch(entry.Epoch), entry.Value.orNull()}
-	}
 	if l.Applied != nil {
 		w.Applied = []any{l.Applied.Entries, orEmpty(l.Applied.Values)}
 	}
@@ -96,6 +99,26 @@ func (l *Log) wire() *wireLog {
 		w.ISR = orEmpty(l.ISR)
 	}
 	return w
+}
+
+// encodeEntries does without reflection, because each step encodes the whole log.
+func (l *Log) encodeEntries() []byte {
+	text := append(make([]byte, 0, 2+12*len(l.Entries)), '[')
+	add := func(number uint64, isNull bool) {
+		if isNull {
+			text = append(text, "null"...)
+		} else {
+			text = strconv.AppendUint(text, number, 10)
+		}
+	}
+	for _, entry := range l.Entries {
+		text = append(text, '[')
+		add(entry.Epoch, l.WithoutEpochs)
+		text = append(text, ',')
+		add(uint64(entry.Value), entry.Value == 0)
+		text = append(text, "],"...)
+	}
+	return append(bytes.TrimSuffix(text, []byte(",")), ']')
 }
 
 func (a Assignment) wire() *Assignment {

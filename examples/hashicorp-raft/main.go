@@ -19,11 +19,12 @@ import (
 func main() {
 	server.Serve(server.Harness{
 		Name: "hashicorp-raft", Nodes: 3, Epoch: "term", Tick: 400 * time.Millisecond,
-		Start: start, Write: write, Read: read, Log: showLog,
+		Start: start, Write: write, Read: read, Log: showLog, NameMessage: nameMessage,
 		Summary: func() string { return node.State().String() },
 		Rules: []highwater.Rule{
 			{Name: "sync", Help: "bolt syncs each transaction"},
 			{Name: "bolt", Help: "the store is raft-boltdb, not raft-wal"},
+			{Name: "queued-heartbeats", Help: "Raft's main goroutine handles heartbeats too", Off: true, Workaround: true},
 		},
 	})
 }
@@ -58,6 +59,9 @@ func start(self server.Node) {
 		must(0, raft.BootstrapCluster(config, log, store, snapshots, transport, raft.Configuration{Servers: members}))
 	}
 	node = must(raft.NewRaft(config, &machine, log, store, snapshots, transport))
+	if self.Rule("queued-heartbeats") {
+		transport.SetHeartbeatHandler(nil)
+	}
 }
 
 func write(value highwater.Value) error {
@@ -82,6 +86,15 @@ func showLog() highwater.Log {
 		shown.Entries = append(shown.Entries, highwater.Entry{Epoch: entry.Term, Value: valueOf(&entry)})
 	}
 	return shown
+}
+
+// nameMessage reads the first byte of a request.
+func nameMessage(data []byte, isReply bool) string {
+	names := []string{"AppendEntries", "RequestVote", "InstallSnapshot", "TimeoutNow", "RequestPreVote"}
+	if isReply || int(data[0]) >= len(names) {
+		return "Reply"
+	}
+	return names[data[0]]
 }
 
 // valueOf returns 0 for an entry of Raft's own.

@@ -4,7 +4,6 @@ package server
 
 import (
 	"bytes"
-	"encoding/json"
 	"io/fs"
 	"maps"
 	"os"
@@ -25,16 +24,20 @@ type disk struct {
 	inodes map[uint64]*inode
 	// The names as the server sees them, and those that a power loss must keep. Each begins with a slash.
 	live, durable names
-	// The first two say what has happened since the last save.
-	isChanged, isSynced, isMapped bool
-	saved                         []byte
+	// What may have changed since it was last read, and what always may.
+	areNamesStale bool
+	stale, mapped map[uint64]bool
+	// What has happened since the last save, and the last image.
+	isChanged, isSynced bool
+	saved               *image
+	syncs               int
 }
 
 type names map[string]*inode
 
 // inode is a file or a folder.
 type inode struct {
-	// handle keeps the number from being reused. It is nil if only a power loss can bring the file back.
+	// handle keeps the number from being reused. It is nil if an earlier process has removed the file.
 	handle        *os.File
 	mode          fs.FileMode
 	live, durable sparse
@@ -42,12 +45,28 @@ type inode struct {
 
 // mount takes a folder to which the image was written, or nil for a new disk.
 func mount(root string, saved *image) *disk {
-	d := &disk{root: root, inodes: map[uint64]*inode{}, durable: names{}}
+	d := &disk{root: root, inodes: map[uint64]*inode{}, durable: names{}, stale: map[uint64]bool{}, mapped: map[uint64]bool{}}
 	d.scan()
 	if saved != nil {
-		d.durable, d.saved = saved.durableNames(d.live), saved.encode()
+		d.durable, d.saved = saved.durableNames(d.live), saved
 	}
 	return d
+}
+
+// refresh reads what has changed in the folder.
+func (d *disk) refresh() {
+	if d.areNamesStale {
+		d.scan()
+		d.closeRemoved()
+	}
+	for number, f := range d.inodes {
+		if (d.areNamesStale || d.stale[number] || d.mapped[number]) && !f.mode.IsDir() {
+			content := readSparse(f.handle)
+			f.live, d.isChanged = content, d.isChanged || !bytes.Equal(content, f.live)
+		}
+	}
+	d.isChanged, d.areNamesStale = d.isChanged || d.areNamesStale, false
+	clear(d.stale)
 }
 
 // scan reads the live names.
@@ -68,15 +87,10 @@ func (d *disk) scan() {
 	}))
 }
 
-func (f *inode) read() {
-	if !f.mode.IsDir() {
-		f.live = readSparse(f.handle)
-	}
-}
-
 // sync makes a file or a folder durable.
 func (d *disk) sync(number uint64) {
-	d.scan()
+	d.syncs++
+	d.refresh()
 	f := d.inodes[number]
 	if f == nil {
 		// Any other number is not on this disk, like that of standard error.
@@ -86,7 +100,6 @@ func (d *disk) sync(number uint64) {
 		}
 		return
 	}
-	f.read()
 	f.durable, d.isSynced = f.live, true
 	for _, name := range d.live.sorted() {
 		if d.live[name] == f {
@@ -97,9 +110,8 @@ func (d *disk) sync(number uint64) {
 }
 
 func (d *disk) syncAll() {
-	d.scan()
+	d.refresh()
 	for _, f := range d.live {
-		f.read()
 		f.durable = f.live
 	}
 	d.durable, d.isSynced = maps.Clone(d.live), true
@@ -183,19 +195,13 @@ func (d *disk) save(to interface {
 	Save(any)
 	Sync()
 }) {
-	if d.isChanged || d.isMapped {
-		d.scan()
-		for _, f := range d.live {
-			f.read()
-		}
-		d.closeRemoved()
-	} else if !d.isSynced {
+	if d.refresh(); !d.isChanged && !d.isSynced {
 		return
 	}
 	put := func(i *image) {
-		if encoded := i.encode(); !bytes.Equal(encoded, d.saved) {
-			to.Save(json.RawMessage(encoded))
-			d.saved = encoded
+		if !i.equals(d.saved) {
+			to.Save(i.shown())
+			d.saved = i
 		}
 	}
 	if d.isSynced {

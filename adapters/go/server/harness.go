@@ -21,6 +21,7 @@ import (
 	"maps"
 	"os"
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -143,7 +144,7 @@ func (h *Harness) check() error {
 
 func (h *Harness) model() highwater.Model {
 	model := highwater.Model{
-		Name: h.Name, Nodes: h.Nodes, Rules: h.Rules, Options: h.Options, Faults: h.Faults, Epoch: h.Epoch,
+		Name: h.Name, Nodes: h.Nodes, Rules: h.Rules, Options: h.Options, Faults: h.faults(), Epoch: h.Epoch,
 		Replica:       highwater.Role{Start: h.startNode},
 		Claims:        append(h.impliedClaims(), h.Claims...),
 		Except:        maps.Clone(h.Except),
@@ -163,6 +164,13 @@ func (h *Harness) model() highwater.Model {
 		maps.Copy(model.Except, h.Except)
 	}
 	return model
+}
+
+func (h *Harness) faults() string {
+	if h.Faults == "" || strings.ContainsAny(h.Faults[:1], "+-") {
+		return strings.TrimSuffix("-duplicate,"+h.Faults, ",")
+	}
+	return h.Faults
 }
 
 func (h *Harness) impliedClaims() []highwater.Claim {

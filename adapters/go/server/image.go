@@ -12,6 +12,7 @@ import (
 	"maps"
 	"os"
 	"path"
+	"reflect"
 	"slices"
 )
 
@@ -57,8 +58,10 @@ func newImage(live, durable names, hasUnsynced bool) *image {
 	return result
 }
 
-// encode returns the files with their sizes, for reports, and the image itself under "$", which reports leave out.
-func (i *image) encode() []byte {
+func (i *image) equals(other *image) bool { return reflect.DeepEqual(i, other) }
+
+// shown returns the files with their sizes, for reports, and the image itself under "$", which reports leave out.
+func (i *image) shown() map[string]any {
 	fields, total := map[string]any{"$": i}, 0
 	for name, index := range i.Live {
 		if file := i.Files[index]; !file.Mode.IsDir() {
@@ -73,7 +76,7 @@ func (i *image) encode() []byte {
 		fail("a node's files have more than 1 MiB of data, most of all " + largest +
 			"; configure smaller files, and let the server log to standard error")
 	}
-	return must(json.Marshal(fields))
+	return fields
 }
 
 // readImage returns nil for an empty disk.

@@ -93,7 +93,7 @@ func withDisk(line []byte, old json.RawMessage, disk *image) []byte {
 	if disk == nil {
 		return line
 	}
-	return bytes.Replace(line, old, disk.encode(), 1)
+	return bytes.Replace(line, old, must(json.Marshal(disk.shown())), 1)
 }
 
 func (l *launcher) serve(line []byte, answer io.Writer) {
@@ -109,7 +109,12 @@ func (l *launcher) hello(line []byte) (fields map[string]any) {
 	l.serve(line, &usual)
 	must(0, json.Unmarshal(usual.Bytes(), &fields))
 	fields["counts_unsynced"] = true
-	fields["refused_faults"] = map[string]string{"io_error": "the files of a Go server never fail; leave io_error out"}
+	fields["refused_faults"] = map[string]string{
+		"duplicate":  "TCP delivers each byte once",
+		"torn_write": "not simulated for a Go server",
+		"corruption": "not simulated for a Go server",
+		"io_error":   "not simulated for a Go server",
+	}
 	fields["nondeterminism"] = "the order of a map with pointers or channels as keys, an address in a message or " +
 		"a file, statistics of the runtime, an inode's number, and files in /proc, /sys or /dev"
 	return fields

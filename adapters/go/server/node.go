@@ -47,7 +47,7 @@ func (h *Harness) startNode(io *highwater.IO, saved highwater.Data) highwater.No
 	sim.Connect(n.network, diskHooks{n}, n.exit)
 	io.SetTimer("tick", timerTicks)
 
-	n.run(0, func() {
+	n.run(0, 0, func() {
 		n.harness.Start(Node{io.ID(), io.Nodes(), io})
 		n.isStarted = true
 	})
@@ -58,23 +58,24 @@ func (h *Harness) startNode(io *highwater.IO, saved highwater.Data) highwater.No
 			sim.Fatal(mistakePrefix + "Start or Log has not returned within a minute of the node's start; " +
 				"with Log, neither may wait for other nodes, so call the server's main loop by `go`")
 		}
-		n.run(interval, func() {})
+		n.run(interval, 0, func() {})
 	}
 	n.report()
 	return n
 }
 
-func (n *node) step(duration time.Duration, event func()) {
-	n.run(duration, event)
+func (n *node) step(duration time.Duration, salt int, event func()) {
+	n.run(duration, salt, event)
 	n.report()
 }
 
 // run lets the server act, and then takes its view. That may have to wait for a lock, even beyond this step.
-func (n *node) run(duration time.Duration, event func()) {
-	sim.Run(event, duration)
+// The salt and the syncs so far give steps at the same time different schedules.
+func (n *node) run(duration time.Duration, salt int, event func()) {
+	sim.Run(event, duration, uint64(salt+n.disk.syncs<<48))
 	if n.isStarted && !n.isViewing {
 		n.isViewing = true
-		sim.Run(n.takeView, 0)
+		sim.Run(n.takeView, 0, 0)
 	}
 }
 
@@ -122,20 +123,20 @@ func (n *node) View() highwater.View { return n.view }
 func (n *node) Receive(_ *highwater.IO, from highwater.ID, _ string, body highwater.Data) {
 	var s segment
 	body.Decode(&s)
-	n.step(0, func() { n.network.receive(from, s) })
+	n.step(0, int(from)<<32+s.Offset+s.Received, func() { n.network.receive(from, s) })
 }
 
 func (n *node) Timeout(io *highwater.IO, timer string) {
 	if timer == "sync" {
-		n.step(0, n.endSyncs)
+		n.step(0, 0, n.endSyncs)
 		return
 	}
 	io.SetTimer("tick", timerTicks)
-	n.step(n.harness.Tick, n.network.keepAlive)
+	n.step(n.harness.Tick, 0, n.network.keepAlive)
 }
 
 func (n *node) Write(io *highwater.IO, value highwater.Value) {
-	n.step(0, func() {
+	n.step(0, 0, func() {
 		err := ErrRefused
 		if n.isStarted {
 			err = n.harness.Write(value)
@@ -152,7 +153,7 @@ func (n *node) Write(io *highwater.IO, value highwater.Value) {
 }
 
 func (n *node) Read(io *highwater.IO, read highwater.Read) {
-	n.step(0, func() {
+	n.step(0, 0, func() {
 		answer := func() { io.RefuseRead(read) }
 		if n.isStarted {
 			if values, err := n.harness.Read(); err == nil {
@@ -167,7 +168,7 @@ func (n *node) Read(io *highwater.IO, read highwater.Read) {
 }
 
 func (n *node) Act(_ *highwater.IO, action string, _ highwater.ID) {
-	n.step(0, func() {
+	n.step(0, 0, func() {
 		if n.isStarted {
 			n.harness.Actions[action]()
 		}
@@ -193,9 +194,10 @@ func (n *node) endSyncs() {
 // diskHooks passes the server's system calls on to its disk.
 type diskHooks struct{ *node }
 
-func (h diskHooks) Changed() { h.disk.isChanged = true }
-func (h diskHooks) Mapped()  { h.disk.isMapped = true }
-func (h diskHooks) SyncAll() { sim.Outside(h.disk.syncAll) }
+func (h diskHooks) NamesChanged()        { h.disk.areNamesStale = true }
+func (h diskHooks) Changed(inode uint64) { h.disk.stale[inode] = true }
+func (h diskHooks) Mapped(inode uint64)  { h.disk.mapped[inode] = true }
+func (h diskHooks) SyncAll()             { sim.Outside(h.disk.syncAll) }
 
 func (h diskHooks) Sync(inode uint64) {
 	if h.hasView && sim.Pick(slowSyncs) == 0 {

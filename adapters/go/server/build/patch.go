@@ -44,6 +44,9 @@ var edits = []edit{
 	first("runtime/debug.go", "SetDefaultGOMAXPROCS", "return"),
 	first("runtime/debug.go", "NumCPU", "return 2"),
 
+	// A process lives for milliseconds, so a fault for each small page of its heap would take much of them.
+	replace("runtime/mem_linux.go", "if debug.disablethp != 0 {", "madvise(v, n, _MADV_HUGEPAGE); ${0}"),
+
 	// The scheduler.
 	replace("runtime/proc.go", "\tgcenable()", "${0}; simMain()"),
 	first("runtime/proc.go", "runqput", "if simHold(gp) { return }"),
@@ -63,7 +66,8 @@ var edits = []edit{
 
 	// Chance.
 	replace("runtime/rand.go", "globalRand.state.Init(*seed)", "globalRand.state.Init([32]byte{1})"),
-	first("runtime/rand.go", "rand", "if SimInside() && getg().goid != 0 { return sim.order.next() }"),
+	first("runtime/rand.go", "rand", "if SimInside() && getg().goid != 0 { return sim.others.next() }"),
+	first("runtime/rand.go", "maps_rand", "if SimInside() { return sim.order.next() }"),
 	replace("runtime/select.go", "cheaprandn(", "SimPick("),
 	replace("runtime/time.go", "t.rand = cheaprand()", "t.rand = uint32(sim.order.next())"),
 	replace("math/rand/rand.go", "runtime_rand runtime.rand", "runtime_rand runtime.SimNumber"),

@@ -209,9 +209,18 @@ impl<'p> Lanes<'p> {
             }
             match event.actor {
                 None => self.across(&at, "", &words),
-                Some(_) if *kind == OUTPUT => self.across(">", DIM, &words),
+                Some(actor) if *kind == OUTPUT => self.output(step, actor, &words),
                 Some(place) => self.remark(&at, place, (style_of(kind.tone), words), mark),
             }
+        }
+    }
+
+    /// Adds a line that a node has printed. An operation names its node, and the start of a cluster is routine.
+    fn output(&mut self, step: &Step, actor: usize, words: &str) {
+        match step.number {
+            Some(0) if self.picture.violations_at(0).next().is_none() => {}
+            Some(1..) => self.across(">", DIM, words),
+            _ => self.across(">", DIM, &format!("{}: {words}", self.picture.actors[actor])),
         }
     }
 

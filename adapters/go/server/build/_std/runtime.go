@@ -14,8 +14,9 @@ var sim struct {
 	yields        int // calls of Gosched in this step
 	isServed      bool
 	isHalted      bool
-	// With a generator of its own, the program draws the same timeouts when a shrunk run has other schedules.
-	order, numbers simGenerator
+	// Shrinking removes steps, and the others should then act as before. So each step begins the generator of orders
+	// anew, and math/rand and crypto/rand have numbers of their own, apart from the runtime's other ones.
+	seed, order, numbers, others simGenerator
 }
 
 // simRunnable has the goroutines that wait for the baton.
@@ -24,9 +25,11 @@ var simRunnable [1 << 20]guintptr
 // simMain runs before the packages are initialized.
 func simMain() {
 	for _, letter := range gogetenv("HIGHWATER_SEED") {
-		sim.order = simGenerator(sim.order.next() + uint64(letter))
+		sim.seed = simGenerator(sim.seed.next() + uint64(letter))
 	}
-	sim.numbers = simGenerator(sim.order.next())
+	for _, generator := range []*simGenerator{&sim.order, &sim.numbers, &sim.others} {
+		*generator = simGenerator(sim.seed.next())
+	}
 	var restarts int64
 	for _, digit := range gogetenv("HIGHWATER_RESTARTS") {
 		restarts = 10*restarts + int64(digit-'0')
@@ -54,8 +57,11 @@ func simDriveInitialization() {
 func SimDrive() { sim.isServed, getg().bubble = true, nil }
 
 // SimRun starts a goroutine, and returns when the clock has advanced and all goroutines rest.
-func SimRun(f func(), nanoseconds int64) {
+// Their order depends on the seed, the clock and the salt.
+func SimRun(f func(), nanoseconds int64, salt uint64) {
 	sim.yields = 0
+	sim.order = sim.seed ^ simGenerator(sim.bubble.now)
+	sim.order = simGenerator(sim.order.next() + salt)
 	gp := getg()
 	gp.bubble = &sim.bubble
 	go f()

@@ -11,9 +11,10 @@ import (
 
 // SimDisk learns what the program does to its files.
 var SimDisk interface {
-	Changed()
-	Mapped()           // from now on, a file can change without a system call
-	Sync(inode uint64) // may block
+	NamesChanged()
+	Changed(inode uint64)
+	Mapped(inode uint64)
+	Sync(inode uint64)
 	SyncAll()
 }
 
@@ -119,8 +120,10 @@ func (c *simCall) simulate() (uintptr, Errno) {
 		return c.msync()
 	case SYS_FALLOCATE:
 		return c.allocate()
-	case SYS_FTRUNCATE, SYS_FCHMOD:
-		simChanged()
+	case SYS_FTRUNCATE:
+		simChanged(descriptor)
+	case SYS_FCHMOD:
+		simNamesChanged()
 	case simCopyFileRange, simOpenat2: // callers have a fallback for old kernels
 		return ^uintptr(0), ENOSYS
 
@@ -178,9 +181,16 @@ func (c *simCall) onSocket() (uintptr, Errno) {
 	return 0, 0
 }
 
-func simChanged() {
+func simChanged(descriptor uintptr) {
+	var file Stat_t
+	if SimDisk != nil && Fstat(int(descriptor), &file) == nil {
+		SimDisk.Changed(file.Ino)
+	}
+}
+
+func simNamesChanged() {
 	if SimDisk != nil {
-		SimDisk.Changed()
+		SimDisk.NamesChanged()
 	}
 }
 
@@ -206,7 +216,7 @@ func (c *simCall) write() (uintptr, Errno) {
 		c.args[0] = simLog
 		return c.run()
 	}
-	simChanged()
+	simChanged(descriptor)
 	written, err := c.run()
 	if flags, _ := fcntl(int(descriptor), F_GETFL, 0); err == 0 && flags&O_DSYNC != 0 {
 		err = simSync(descriptor)
@@ -217,7 +227,7 @@ func (c *simCall) write() (uintptr, Errno) {
 // allocate only extends the file, because its folder is in memory, where 64 MiB would take 50 ms.
 func (c *simCall) allocate() (uintptr, Errno) {
 	const keepSize = 1
-	simChanged()
+	simChanged(c.args[0])
 	descriptor, mode, end := int(c.args[0]), c.args[1], int64(c.args[2]+c.args[3])
 	var file Stat_t
 	if mode > keepSize || Fstat(descriptor, &file) != nil {
@@ -236,7 +246,7 @@ func (c *simCall) mmap() (uintptr, Errno) {
 		simRequireDisk()
 		simMapping = append(simMapping, simFileMapping{start, c.args[1], file.Ino})
 		if c.args[2]&PROT_WRITE != 0 {
-			SimDisk.Mapped()
+			SimDisk.Mapped(file.Ino)
 		}
 	}
 	return start, err
@@ -290,7 +300,7 @@ func (c *simCall) path(argument int) string {
 // the folder that it is relative to.
 func (c *simCall) confine(argument int, changes bool) string {
 	if changes {
-		simChanged()
+		simNamesChanged()
 	}
 	name := c.path(argument)
 	switch {

@@ -21,9 +21,11 @@ type Network interface {
 
 // Disk learns what the server does to its files.
 type Disk interface {
-	Changed()
-	// Mapped says that files can change without a call of Changed from now on.
-	Mapped()
+	// NamesChanged follows each change by a path. That may also have truncated a file.
+	NamesChanged()
+	Changed(inode uint64)
+	// Mapped says that a file can change without a call of Changed from now on.
+	Mapped(inode uint64)
 	// Sync may block.
 	Sync(inode uint64)
 	SyncAll()
@@ -39,7 +41,8 @@ var (
 	// Connect sets the hooks. The last one replaces os.Exit.
 	Connect func(Network, Disk, func(code int))
 	// Run starts a goroutine, and returns to the driver when the clock has advanced and all goroutines rest.
-	Run func(func(), time.Duration)
+	// Their order depends on the seed, the clock and the salt.
+	Run func(f func(), advance time.Duration, salt uint64)
 
 	// Outside calls a function with real files. It must not block.
 	Outside func(func())
