@@ -32,8 +32,8 @@ type conn struct {
 	// The names of the two ends. That of the peer is empty while this end dials.
 	name, peerName string
 	isAccepted     bool
-	// err says why the connection is broken.
-	err error
+	// err says why the connection is broken, or is 0.
+	err syscall.Errno
 
 	// unacknowledged begins at the offset acknowledged. The peer has been sent all before the offset sent.
 	unacknowledged      []byte
@@ -50,19 +50,40 @@ type conn struct {
 	heard, probed time.Time
 }
 
-func (c *conn) Read(buffer []byte) (int, error) {
-	err := c.await(func() bool { return len(c.unread) > 0 || len(buffer) == 0 || c.hasPeerEnded || c.err != nil })
+func (c *conn) isReadable() bool { return len(c.unread) > 0 || c.hasPeerEnded || c.err != 0 }
+
+func (c *conn) AwaitReadable() error { return c.await(c.isReadable) }
+
+// ReadNow reads like the system call on a socket that does not block. Libraries such as gRPC make that call themselves.
+func (c *conn) ReadNow(size int, isPeek bool) ([]byte, syscall.Errno) {
 	switch {
-	case err != nil || len(buffer) == 0:
+	case !c.isReadable():
+		return nil, syscall.EAGAIN
+	case len(c.unread) == 0 && !c.hasPeerEnded:
+		return nil, c.err
+	}
+	data := c.unread[:min(size, len(c.unread))]
+	if !isPeek {
+		c.unread = c.unread[len(data):]
+	}
+	return data, 0
+}
+
+func (c *conn) Read(buffer []byte) (int, error) {
+	if len(buffer) == 0 {
+		return 0, nil
+	}
+	if err := c.AwaitReadable(); err != nil {
 		return 0, err
-	case len(c.unread) > 0:
-		count := copy(buffer, c.unread)
-		c.unread = c.unread[count:]
-		return count, nil
-	case c.hasPeerEnded:
+	}
+	data, err := c.ReadNow(len(buffer), false)
+	switch {
+	case err != 0:
+		return 0, os.NewSyscallError("read", err)
+	case len(data) == 0:
 		return 0, io.EOF
 	}
-	return 0, os.NewSyscallError("read", c.err)
+	return copy(buffer, data), nil
 }
 
 func (c *conn) Write(data []byte) (int, error) {
@@ -71,8 +92,8 @@ func (c *conn) Write(data []byte) (int, error) {
 		return 0, net.ErrClosed
 	case hasPassed(c.writeDeadline):
 		return 0, os.ErrDeadlineExceeded
-	case c.err != nil || c.hasEnded:
-		return 0, os.NewSyscallError("write", cmp.Or[error](c.err, syscall.EPIPE))
+	case c.err != 0 || c.hasEnded:
+		return 0, os.NewSyscallError("write", cmp.Or(c.err, syscall.EPIPE))
 	case len(c.unacknowledged)+len(data) > unacknowledgedMax:
 		sim.Refuse("more than 4 MiB on their way in one connection; make the server's batches smaller")
 	}
@@ -101,13 +122,13 @@ func (c *conn) SetReadDeadline(t time.Time) error  { return c.waiter.SetDeadline
 func (c *conn) SetWriteDeadline(t time.Time) error { c.writeDeadline = t; return nil }
 func (c *conn) SetDeadline(t time.Time) error      { c.writeDeadline = t; return c.SetReadDeadline(t) }
 
-func (c *conn) abort(err error) {
+func (c *conn) abort(err syscall.Errno) {
 	c.err = err
 	c.wake()
 }
 
 // isOver reports whether the network can forget this end. It then answers the peer by a reset.
-func (c *conn) isOver() bool { return c.err != nil || c.isClosed && len(c.unacknowledged) == 0 }
+func (c *conn) isOver() bool { return c.err != 0 || c.isClosed && len(c.unacknowledged) == 0 }
 
 func (c *conn) hear() { c.heard, c.probed = time.Now(), time.Now() }
 
@@ -148,7 +169,7 @@ func (c *conn) keepAlive(now time.Time) {
 		interval = min(resendTime+c.probed.Sub(c.heard), idleTime)
 	}
 	switch {
-	case c.peer == c.network.id || c.err != nil:
+	case c.peer == c.network.id || c.err != 0:
 	case now.Sub(c.heard) >= silenceTime:
 		c.abort(syscall.ETIMEDOUT)
 	case now.Sub(c.probed) >= interval:
@@ -159,7 +180,7 @@ func (c *conn) keepAlive(now time.Time) {
 // takeSegment returns what this end has to send, if anything.
 func (c *conn) takeSegment() (outgoing, bool) {
 	end := c.acknowledged + len(c.unacknowledged)
-	if c.err != nil || !c.mustSend && !c.mustProbe && c.sent == end {
+	if c.err != 0 || !c.mustSend && !c.mustProbe && c.sent == end {
 		return outgoing{}, false
 	}
 	s := segment{From: c.name, To: c.peerName, Offset: c.sent, Received: c.received, HasEnded: c.hasEnded, IsProbe: c.mustProbe}

@@ -117,12 +117,12 @@ func (n *network) Dial(ctx context.Context, address *net.TCPAddr) (net.Conn, err
 	c := n.open(peer, 0, address)
 	c.transmitLocally()
 	defer context.AfterFunc(ctx, c.wake)()
-	_ = c.await(func() bool { return c.peerName != "" || c.err != nil || ctx.Err() != nil }) // it has no deadline
+	_ = c.await(func() bool { return c.peerName != "" || c.err != 0 || ctx.Err() != nil }) // it has no deadline
 	if c.peerName != "" {
 		return c, nil
 	}
 	err := cmp.Or(ctx.Err(), os.NewSyscallError("connect", c.err))
-	c.abort(err)
+	c.abort(syscall.ECONNABORTED)
 	return nil, err
 }
 
@@ -141,7 +141,7 @@ func (n *network) receive(from highwater.ID, s segment) {
 		n.receiveDial(from, s)
 		return
 	}
-	index := slices.IndexFunc(n.conns, func(c *conn) bool { return c.name == s.To && c.err == nil })
+	index := slices.IndexFunc(n.conns, func(c *conn) bool { return c.name == s.To && c.err == 0 })
 	if index >= 0 && cmp.Or(n.conns[index].peerName, s.From) == s.From {
 		n.conns[index].receive(s)
 	} else if len(s.Data) > 0 || s.IsProbe {

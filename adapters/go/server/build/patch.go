@@ -105,6 +105,9 @@ var edits = []edit{
 		"return fd.simEnd().(interface{ SetDeadline(time.Time) error }).SetDeadline(t)"),
 	first("net/fd_posix.go", "(fd *netFD) SetReadDeadline", "return fd.simConn.SetReadDeadline(t)"),
 	first("net/fd_posix.go", "(fd *netFD) SetWriteDeadline", "return fd.simConn.SetWriteDeadline(t)"),
+	first("net/rawconn.go", "(c *rawConn) Control", "return c.fd.simRaw(func(fd uintptr) bool { f(fd); return true })"),
+	first("net/rawconn.go", "(c *rawConn) Read", "return c.fd.simRaw(f)"),
+	first("net/rawconn.go", "(c *rawConn) Write", "return c.fd.simRaw(f)"),
 
 	// Names and addresses.
 	first("net/ipsock_posix.go", "(p *ipStackCapabilities) probe", "p.ipv4Enabled = true; return"),

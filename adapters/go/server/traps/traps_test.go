@@ -25,7 +25,7 @@ func TestTrapsWorkAndRepeat(t *testing.T) {
 	for trap, result := range results {
 		t.Run(trap, func(t *testing.T) {
 			t.Parallel()
-			expect(t, 0, search(trap, 6, "--check-determinism"), "clean:")
+			expect(t, 0, search(trap, 6, "--check-determinism"))
 			expect(t, 1, search(trap, 100, "--until", result), "panics: reached", result)
 		})
 	}
@@ -33,7 +33,7 @@ func TestTrapsWorkAndRepeat(t *testing.T) {
 
 func TestStreamsKeepTheirOrder(t *testing.T) {
 	t.Parallel()
-	expect(t, 0, search("stream", 60, "--ops", "400", "--profile", "chaos"))
+	expect(t, 0, search("stream", 60, "--ops", "300..400", "--profile", "chaos"))
 }
 
 func TestChanceVariesByRunNodeAndStart(t *testing.T) {
@@ -65,7 +65,7 @@ func TestPowerLossKeepsWhatWasSynced(t *testing.T) {
 	} {
 		t.Run(way, func(t *testing.T) {
 			t.Parallel()
-			options := []string{"--faults", "power_loss", "--profile", "power-loss", "--weights", "power_loss=8,timeout=64", "--ops", "200"}
+			options := []string{"--faults", "power_loss", "--profile", "power-loss", "--weights", "power_loss=8,timeout=64", "--ops", "150..250"}
 			if isSafe {
 				expect(t, 0, search(way, 25, options...))
 			} else {
@@ -89,7 +89,7 @@ func TestReportsShowFilesAndNamedMessages(t *testing.T) {
 	loss := step{"op": "power_loss", "node": "node-2", "keep": 0}
 	printed := expect(t, 0, replay(t, map[string]any{"case": "append"}, dial, accept, second, second, loss, at("restart")),
 		`/data/count: "2 B`, `→ "0 B`)
-	if strings.Contains(printed, "Files") {
+	if strings.Contains(printed, "Live") {
 		t.Errorf("the report has the image of the disk:\n%s", printed)
 	}
 	expect(t, 1, search("http", 100, "--until", "1 got ok from 2"), "Request GET / HTTP/1.1")

@@ -58,6 +58,22 @@ func (fd *netFD) simAccept() (*netFD, error) {
 	return fd.simConnected(conn), nil
 }
 
+// simRaw calls back until that returns true. A write never has to wait.
+func (fd *netFD) simRaw(callback func(descriptor uintptr) bool) error {
+	conn, _ := fd.simConn.(syscall.SimConn) // a listener has none
+	for {
+		syscall.SimRawConn = conn
+		isDone := callback(syscall.SimSocket)
+		syscall.SimRawConn = nil
+		if isDone {
+			return nil
+		}
+		if err := conn.AwaitReadable(); err != nil {
+			return &OpError{Op: "raw-read", Net: fd.net, Source: fd.laddr, Addr: fd.raddr, Err: err}
+		}
+	}
+}
+
 // simEnd returns the connection or the listener. Both have Close and SetDeadline.
 func (fd *netFD) simEnd() any {
 	if fd.simListener != nil {

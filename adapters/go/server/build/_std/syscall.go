@@ -21,6 +21,16 @@ var SimDisk interface {
 // SimSocket is the descriptor of all simulated sockets.
 const SimSocket = 1 << 30
 
+// SimConn is a connection as the callbacks of a [RawConn] use it.
+type SimConn interface {
+	ReadNow(size int, isPeek bool) ([]byte, Errno)
+	AwaitReadable() error
+	Write([]byte) (int, error)
+}
+
+// SimRawConn is the connection whose callback runs.
+var SimRawConn SimConn
+
 var (
 	simRoot    string  // the real folder
 	simFolder  = "/"   // the current one, as the program sees it
@@ -169,15 +179,22 @@ func simDecimal(number uintptr) string {
 	return simDecimal(number/10) + simDecimal(number%10)
 }
 
-// onSocket ignores options. A client library may also read, to see whether an idle connection is alive.
+// onSocket ignores options, and reads and writes as a socket that does not block.
 func (c *simCall) onSocket() (uintptr, Errno) {
-	switch c.trap {
-	case SYS_SETSOCKOPT, SYS_GETSOCKOPT:
+	switch {
+	case c.trap == SYS_SETSOCKOPT || c.trap == SYS_GETSOCKOPT:
 		return 0, 0
-	case SYS_READ, SYS_RECVFROM:
-		return ^uintptr(0), EAGAIN
+	case SimRawConn != nil && (c.trap == SYS_READ || c.trap == SYS_RECVFROM):
+		data, err := SimRawConn.ReadNow(int(c.args[2]), c.trap == SYS_RECVFROM && c.args[3]&MSG_PEEK != 0)
+		return uintptr(copy(unsafe.Slice((*byte)(c.pointer(1)), len(data)), data)), err
+	case SimRawConn != nil && c.trap == SYS_WRITE:
+		data := append([]byte{}, unsafe.Slice((*byte)(c.pointer(1)), c.args[2])...)
+		if _, err := SimRawConn.Write(data); err != nil {
+			return ^uintptr(0), EPIPE
+		}
+		return c.args[2], 0
 	}
-	runtime.SimRefuse("a system call on the descriptor of a socket")
+	runtime.SimRefuse("the system call number " + simDecimal(c.trap) + " on the descriptor of a socket")
 	return 0, 0
 }
 
@@ -283,12 +300,17 @@ func (c *simCall) changeFolder() (uintptr, Errno) {
 	return result, err
 }
 
+// pointer returns an argument that is a pointer.
+func (c *simCall) pointer(argument int) unsafe.Pointer {
+	if c.pointers[argument] != nil {
+		return c.pointers[argument]
+	}
+	return unsafe.Pointer(c.args[argument])
+}
+
 // path returns an argument that is a path.
 func (c *simCall) path(argument int) string {
-	start := c.pointers[argument]
-	if start == nil {
-		start = unsafe.Pointer(c.args[argument])
-	}
+	start := c.pointer(argument)
 	var name []byte
 	for start != nil && *(*byte)(unsafe.Add(start, len(name))) != 0 {
 		name = append(name, *(*byte)(unsafe.Add(start, len(name))))
