@@ -3,6 +3,7 @@
 package server
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"runtime/debug"
@@ -21,6 +22,8 @@ const (
 // crash is what Go's runtime has printed about the death of a node.
 type crash struct {
 	message string
+	// isLoop says that the watchdog has ended the process.
+	isLoop bool
 	// stack has the calls outside of the standard library and this package, the innermost first.
 	stack []frame
 }
@@ -28,15 +31,12 @@ type crash struct {
 type frame struct{ function, place string }
 
 func readCrash(report string, exitCode int) (c crash) {
-	heading := regexp.MustCompile(`(?m)^(?:panic|fatal error): (.*)`)
-	found := heading.FindStringSubmatchIndex(report)
-	if found == nil {
+	heading := regexp.MustCompile(`(?m)^(?:panic|fatal error|(SIGQUIT)): (.*)`).FindStringSubmatch(report)
+	if heading == nil {
 		return crash{message: fmt.Sprint("the server exits with code ", exitCode)}
 	}
-	c.message = report[found[2]:found[3]]
-	// The first goroutine is the one that has failed.
-	_, goroutines, _ := strings.Cut(report[found[1]:], "\ngoroutine ")
-	failed, _, _ := strings.Cut(goroutines, "\n\n")
+	c.message, c.isLoop = heading[2], heading[1] != ""
+	failed := regexp.MustCompile(`(?m)^goroutine .*\[running.*\n(.+\n)*`).FindString(report)
 	calls := regexp.MustCompile(`(?m)^(.+?)(?:\([^()]*\)| in goroutine \d+)?\n\t(.+:\d+)`)
 	for _, call := range calls.FindAllStringSubmatch(failed, -1) {
 		if place, isShown := shownPlace(call[1], call[2]); isShown {
@@ -78,6 +78,10 @@ func (c crash) place() string {
 
 // answer returns the answer to the step, with the last lines of the server's log.
 func (c crash) answer(log []string) map[string]any {
+	if c.isLoop {
+		return map[string]any{"limit": fmt.Sprintf("has computed for %v without an end, last at %s. Only a goroutine that "+
+			"blocks or yields lets others run. If it is only slow, raise %s", stepLimit(), cmp.Or(c.place(), "no line of yours"), limitVariable)}
+	}
 	var stack []string
 	for _, call := range c.stack[:min(len(c.stack), framesMax)] {
 		name := call.function[strings.LastIndex(call.function, "/")+1:]

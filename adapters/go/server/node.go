@@ -23,11 +23,12 @@ const (
 // node turns each of Highwater's steps into a run of the server's goroutines, until they all rest.
 // Its methods run in the driver, and the functions that they give to step run in the simulation.
 type node struct {
-	harness Harness
-	io      *highwater.IO
-	network *network
-	disk    *disk
-	output  output
+	harness  Harness
+	io       *highwater.IO
+	network  *network
+	disk     *disk
+	output   output
+	watchdog watchdog
 
 	isStarted, hasView, isViewing, hasExited bool
 	view                                     highwater.View
@@ -38,7 +39,7 @@ type node struct {
 }
 
 func (h *Harness) startNode(io *highwater.IO, saved highwater.Data) highwater.Node {
-	n := &node{harness: *h, io: io}
+	n := &node{harness: *h, io: io, watchdog: newWatchdog()}
 	if io.ID() == highwater.Controller {
 		n.harness.Start, n.harness.Log, n.harness.Summary = h.Controller, nil, nil
 	}
@@ -72,6 +73,7 @@ func (n *node) step(duration time.Duration, salt int, event func()) {
 // run lets the server act, and then takes its view. That may have to wait for a lock, even beyond this step.
 // The salt and the syncs so far give steps at the same time different schedules.
 func (n *node) run(duration time.Duration, salt int, event func()) {
+	n.watchdog.restart()
 	sim.Run(event, duration, uint64(salt+n.disk.syncs<<48))
 	if n.isStarted && !n.isViewing {
 		n.isViewing = true

@@ -302,3 +302,11 @@ def test_a_program_can_ask_for_few_cases(highwater: Run, tmp_path: Path) -> None
     (tmp_path / "nodes.py").write_text(ECHO.format("responsive", "few_cases=True"))
     text = highwater(0, "search --sequences 30 --faults none", "nodes.py")
     assert "responsive in 1 sequence" in text, text
+
+
+def test_a_program_can_ask_for_a_warm_start(highwater: Run, tmp_path: Path) -> None:
+    fails = "self.open.append(value); assert value < 2\n        self.broadcast"
+    nodes = ECHO.format("clients", "warm_start=True")
+    (tmp_path / "nodes.py").write_text(nodes.replace("self.broadcast", fails))
+    text = highwater(1, "search --sequences 30 --faults none --shrink-for 0s", "nodes.py")
+    assert "warm start: no faults until a write succeeds" in text, text

@@ -35,7 +35,6 @@ pub(crate) struct Reply {
     /// Whether that error voids its earlier answers.
     pub retracts: bool,
     /// The limit that the program has exceeded instead of answering.
-    #[serde(skip)]
     pub limit: Option<String>,
     /// Whether `failed` says that the process has ended instead of answering.
     #[serde(skip)]

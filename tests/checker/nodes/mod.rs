@@ -20,3 +20,4 @@ mod varying;
 mod views;
 mod waived_recovery;
 mod waived_steps;
+mod warm_start;

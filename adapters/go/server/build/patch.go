@@ -54,6 +54,7 @@ var edits = []edit{
 	first("runtime/proc.go", "Gosched", "if SimInside() { simYield(); return }"),
 	first("runtime/synctest.go", "(bubble *synctestBubble) changegstatus",
 		"if oldval == _Gwaiting && gp.waitreason == waitReasonCoroutine { sim.baton.set(gp) }"),
+	first("runtime/time.go", "time_runtimeNow", "if SimInside() { simReadClock() }"),
 	first("runtime/sema.go", "internal_sync_nanotime", "return sim.bubble.now"),
 	first("runtime/sema.go", "poll_runtime_Semacquire",
 		"semacquire1(addr, false, semaBlockProfile, 0, waitReasonSyncMutexLock); return"),

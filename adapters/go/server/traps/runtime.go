@@ -37,12 +37,17 @@ func init() {
 	fmt.Println("a package prints as it is initialized")
 
 	maps.Copy(traps, map[string]trap{
-		"chance":  each(chance),
-		"mutex":   each(contend),
-		"init":    each(func() any { answer := make(chan time.Time); jobs <- answer; return <-answer }),
-		"pool":    each(func() any { x := pool.Get(); pool.Put(x); makeGarbage(); runtime.GC(); return fmt.Sprint("got ", x) }),
-		"yield":   each(func() any { return spin(runtime.Gosched) }),
-		"spin":    each(func() any { return spin(func() {}) }),
+		"chance": each(chance),
+		"mutex":  each(contend),
+		"init":   each(func() any { answer := make(chan time.Time); jobs <- answer; return <-answer }),
+		"pool":   each(func() any { x := pool.Get(); pool.Put(x); makeGarbage(); runtime.GC(); return fmt.Sprint("got ", x) }),
+		"yield":  each(yield),
+		"spin": each(func() any {
+			for !new(atomic.Bool).Load() {
+			}
+			return nil
+		}),
+		"clock":   each(useClock),
 		"action":  each(func() any { return fmt.Sprint(pokes, " pokes") }),
 		"address": each(func() any { log.Printf("%p %s", new(int), must(os.ReadFile("/proc/self/stat"))); return "logged" }),
 		"uuid":    each(func() any { return string(must(os.ReadFile("/proc/sys/kernel/random/uuid"))) }),
@@ -121,10 +126,21 @@ func contend() any {
 	return fmt.Sprint(len(order), " turns ", order)
 }
 
-func spin(wait func()) any {
+// useClock never ends on a clock that stands still while goroutines run.
+func useClock() any {
+	began := time.Now()
+	for time.Since(began) <= 50*time.Millisecond {
+		<-time.After(50*time.Millisecond - time.Since(began))
+	}
+	for time.Since(began) < 52*time.Millisecond {
+	}
+	return fmt.Sprint("distinct ", time.Now() != time.Now())
+}
+
+func yield() any {
 	var done atomic.Bool
 	for time.AfterFunc(5*time.Millisecond, func() { done.Store(true) }); !done.Load(); {
-		wait()
+		runtime.Gosched()
 	}
 	return time.Now()
 }

@@ -20,7 +20,7 @@ func TestTrapsWorkAndRepeat(t *testing.T) {
 		"http": "1 got ok from 2", "grpc": "SERVING <nil>", "tls": "secret", "stream": "1 whole", "interfaces": "10.0.0.2/24",
 		"chance": "select=2", "mutex": "16 turns", "expvar": "3", "init": "2025-", "pool": "got", "signal": "2025-",
 		"yield": "2025-", "process": "1 node-2 1", "address": "logged", "action": "2 pokes",
-		"mtime": "2025-01-01", "close-in-sync": "closed <nil> <nil> <nil>",
+		"mtime": "2025-01-01", "clock": "distinct true", "close-in-sync": "closed <nil> <nil> <nil>",
 	}
 	for trap, result := range results {
 		t.Run(trap, func(t *testing.T) {
@@ -168,8 +168,8 @@ func TestHarnessMayTolerateExitsAndUDP(t *testing.T) {
 }
 
 func TestBareSpinIsUndecided(t *testing.T) {
-	t.Setenv("HIGHWATER_STEP_SECONDS", "5")
-	expect(t, 3, search("spin", 1))
+	t.Setenv("HIGHWATER_STEP_SECONDS", "10")
+	expect(t, 3, search("spin", 1), "undecided", "has computed for 1s without an end, last at runtime.go:")
 }
 
 func TestRunThatDoesNotRepeatNamesCauses(t *testing.T) {

@@ -69,6 +69,7 @@ def serve(
     longest_timeout: int | None = None,
     latency: int | None = None,
     few_cases: bool = False,
+    warm_start: bool = False,
     epoch: str | None = None,
     version: str | None = None,
     harmless: Sequence[str] = (),
@@ -103,6 +104,7 @@ def serve(
         longest_timeout: The longest timeout on which progress depends, if not the longest timer.
         latency: Claims "responsive" while healthy messages take up to these ticks, instead of one.
         few_cases: Gives fewer runs a case of "responsive", for code whose steps are very slow.
+        warm_start: Begins most runs after a first write has succeeded without faults.
         epoch: The protocol's word for an epoch, such as "term".
         version: The version of the code, which findings record.
         harmless: Names that cannot affect a node, and are not checked: variables, which all nodes
@@ -162,6 +164,8 @@ def serve(
         hello["longest_timeout"] = longest_timeout
     if latency is not None:
         hello["latency"] = latency
+    if warm_start:
+        hello["warm_start"] = True
     if few_cases:
         hello["few_cases"] = True
     if responsive_within:

@@ -10,8 +10,9 @@ import "unsafe"
 var sim struct {
 	bubble        synctestBubble
 	baton, driver guintptr
-	waiting       int // the length of simRunnable
-	yields        int // calls of Gosched in this step
+	stepTime      int64 // the clock without what simReadClock has added
+	waiting       int   // the length of simRunnable
+	yields        int   // calls of Gosched in this step
 	isServed      bool
 	isHalted      bool
 	// Shrinking removes steps, and the others should then act as before. So each step begins the generator of orders
@@ -38,6 +39,7 @@ func simMain() {
 	const year2025, hour, second = 1735689600e9, 3600e9, 1e9
 	b := &sim.bubble
 	b.now = year2025 + restarts*hour + int64(sim.numbers.next()%second)
+	sim.stepTime = b.now
 	// With a goroutine that always counts as active, synctest never acts by itself.
 	b.id, b.total, b.running, b.active = bubbleGen.Add(1), 1, 1, 1
 	go simDriveInitialization()
@@ -48,7 +50,7 @@ func simMain() {
 // simDriveInitialization lets time pass for a package that sleeps in its init.
 func simDriveInitialization() {
 	if !sim.isServed {
-		simAdvance(1<<63 - 1)
+		simAdvance(1 << 62)
 		fatal("the initialization of a package blocks for ever")
 	}
 }
@@ -60,28 +62,37 @@ func SimDrive() { sim.isServed, getg().bubble = true, nil }
 // Their order depends on the seed, the clock and the salt.
 func SimRun(f func(), nanoseconds int64, salt uint64) {
 	sim.yields = 0
-	sim.order = sim.seed ^ simGenerator(sim.bubble.now)
+	sim.stepTime = max(sim.stepTime+nanoseconds, sim.bubble.now-simLeadMax)
+	sim.order = sim.seed ^ simGenerator(sim.stepTime)
 	sim.order = simGenerator(sim.order.next() + salt)
 	gp := getg()
 	gp.bubble = &sim.bubble
 	go f()
 	gp.bubble = nil
-	simAdvance(sim.bubble.now + nanoseconds)
+	simAdvance(sim.stepTime)
 }
+
+// simReadClock lets each reading of the clock take time. Code may take identifiers from it, wait for it in a loop, or
+// expect that a timer fires after its deadline and not exactly at it.
+func simReadClock() { sim.bubble.now += 100 }
+
+// simLeadMax is the time beyond a step's end up to which timers fire, if readings have moved the clock so far.
+const simLeadMax = 1e6
 
 func simAdvance(end int64) {
 	gp, b := getg(), &sim.bubble
 	for !sim.isHalted {
 		if holder := sim.baton.ptr(); holder == nil || holder == gp {
+			due := min(b.now, end+simLeadMax)
 			systemstack(func() {
 				gp.m.curg = nil
-				b.timers.check(b.now, b)
+				b.timers.check(due, b)
 				gp.m.curg = gp
 			})
 			if sim.waiting == 0 {
 				next := b.timers.wakeTime()
 				if next == 0 || next > end {
-					b.now = end
+					b.now = max(b.now, end)
 					return
 				}
 				b.now = max(b.now, next)
