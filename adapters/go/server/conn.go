@@ -48,6 +48,8 @@ type conn struct {
 	hasPeerEnded bool
 
 	heard, probed time.Time
+	// progressed is the last time at which the peer has acknowledged something, or had nothing to acknowledge.
+	progressed time.Time
 }
 
 func (c *conn) isReadable() bool { return len(c.unread) > 0 || c.hasPeerEnded || c.err != 0 }
@@ -97,6 +99,9 @@ func (c *conn) Write(data []byte) (int, error) {
 	case len(c.unacknowledged)+len(data) > unacknowledgedMax:
 		sim.Refuse("more than 4 MiB on their way in one connection; make the server's batches smaller")
 	}
+	if len(c.unacknowledged) == 0 {
+		c.progressed = time.Now()
+	}
 	c.unacknowledged = append(c.unacknowledged, data...)
 	c.transmitLocally()
 	return len(data), nil
@@ -130,8 +135,6 @@ func (c *conn) abort(err syscall.Errno) {
 // isOver reports whether the network can forget this end. It then answers the peer by a reset.
 func (c *conn) isOver() bool { return c.err != 0 || c.isClosed && len(c.unacknowledged) == 0 }
 
-func (c *conn) hear() { c.heard, c.probed = time.Now(), time.Now() }
-
 func (c *conn) receive(s segment) {
 	switch {
 	case s.IsReset && c.peerName == "":
@@ -142,7 +145,7 @@ func (c *conn) receive(s segment) {
 		return
 	}
 	c.peerName, c.mustSend = s.From, c.mustSend || s.IsProbe
-	c.hear()
+	c.heard = time.Now()
 	c.acknowledge(s.Received)
 	if len(s.Data) > 0 || s.HasEnded {
 		c.early = append(c.early, s)
@@ -160,19 +163,21 @@ func (c *conn) receive(s segment) {
 func (c *conn) acknowledge(offset int) {
 	if offset > c.acknowledged {
 		c.unacknowledged, c.acknowledged = c.unacknowledged[offset-c.acknowledged:], offset
+		c.progressed = time.Now()
 	}
 }
 
 func (c *conn) keepAlive(now time.Time) {
-	interval := idleTime
+	since, interval := c.heard, idleTime
 	if len(c.unacknowledged) > 0 || c.peerName == "" {
-		interval = min(resendTime+c.probed.Sub(c.heard), idleTime)
+		// The peer may keep sending although it misses these bytes.
+		since, interval = c.progressed, min(resendTime+max(c.probed.Sub(c.progressed), 0), idleTime)
 	}
 	switch {
 	case c.peer == c.network.id || c.err != 0:
 	case now.Sub(c.heard) >= silenceTime:
 		c.abort(syscall.ETIMEDOUT)
-	case now.Sub(c.probed) >= interval:
+	case now.Sub(since) >= interval && now.Sub(c.probed) >= interval:
 		c.probed, c.mustProbe = now, true
 	}
 }

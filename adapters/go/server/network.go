@@ -131,7 +131,7 @@ func (n *network) open(peer highwater.ID, port int, remote *net.TCPAddr) *conn {
 	local := &net.TCPAddr{IP: n.OwnIP(), Port: cmp.Or(port, n.freePort())}
 	c := &conn{network: n, peer: peer, local: local, remote: remote, isAccepted: port != 0, mustSend: true}
 	c.name = fmt.Sprint(n.incarnation, ".", n.opened)
-	c.hear()
+	c.heard, c.progressed = time.Now(), time.Now()
 	n.conns = append(n.conns, c)
 	return c
 }

@@ -105,8 +105,10 @@ fn only_a_warm_start_reaches_the_lost_write() {
     for seed in seeds(2) {
         assert_eq!(finding(&model, seed), None, "seed {seed}");
         let steps = finding(&model.clone().with_warm_start(), seed).unwrap();
-        let loss = Step::PowerLoss { node: Id::new(0), keep: 0 };
-        assert_eq!(steps[..2], [Step::WarmStart { steps: None }, loss], "seed {seed}");
+        let is_warm = steps[0] == Step::WarmStart { steps: None };
+        let loses_power = steps.iter().any(|it| matches!(it, Step::PowerLoss { .. }));
+        let is_folded = !steps.iter().any(|it| matches!(it, Step::Timeout { .. }));
+        assert!(is_warm && loses_power && is_folded, "seed {seed}: {steps:?}");
     }
 }
 

@@ -10,7 +10,7 @@ use crate::{Answer, Id, MessageName, Request, Step};
 use highwater_base::debug_text;
 use highwater_engine::panel::{EventKind, Look, Story, Tone, event_kinds};
 use highwater_engine::vocabulary::NodeText;
-use highwater_engine::vocabulary::events::TIME;
+use highwater_engine::vocabulary::events::{OUTPUT, TIME};
 use highwater_ticks::kernel::MessageId;
 use highwater_ticks::{CRASHES, RESTARTS};
 use std::time::Duration;
@@ -117,10 +117,12 @@ pub(crate) fn note(actor: usize, words: String, story: &mut Story) {
     story.happen(&NOTED, Some(actor), [words.into()]);
 }
 
-/// Takes the events of a story, and returns the texts of its notes.
+/// Takes the events of a story, and returns the texts of its notes, and the last line that the node has printed.
 pub(crate) fn notes(story: &mut Story) -> Vec<String> {
-    let notes = story.take().into_iter().filter(|it| *it.kind == NOTED);
-    notes.map(|it| NOTED.in_words(&it.values)).collect()
+    let events = story.take();
+    let notes = events.iter().filter(|it| *it.kind == NOTED).map(|it| NOTED.in_words(&it.values));
+    let printed = events.iter().rfind(|it| *it.kind == OUTPUT);
+    notes.chain(printed.map(|it| format!("prints `{}`", OUTPUT.in_words(&it.values)))).collect()
 }
 
 /// Reports what a fault has taken from a disk: entries of the log, or else fields. `spared` has had a mere crash.
