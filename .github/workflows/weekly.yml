@@ -48,6 +48,7 @@ jobs:
         job:
           - run browser
           - run fuzz
+          - run go-servers
           - run guides
           - run kafka
           - run older-kafka

@@ -1,8 +1,9 @@
 """`follow.py PAGE SOURCE` follows a guide in an empty folder, as its reader does.
 
-A block of code is appended to the file that the page has named last. A `diff` changes SOURCE. A
-command must print what the page shows, where `...` stands for omitted lines. It must fail if and
-only if the page shows a failure. Each command is printed with its time.
+A block of code, unless it is `text`, is appended to the file that the page has named last. A `diff`
+changes SOURCE. A command must print what the page shows, where `...` stands for omitted lines, or
+for the rest of a line. It must fail if and only if the page shows a failure. Each command is
+printed with its time.
 """
 
 import re
@@ -14,7 +15,7 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 BLOCK = re.compile(r"(.*?)^```(\w*)\n(.*?)^```$", re.DOTALL | re.MULTILINE)
-FILE_NAME = re.compile(r"`([\w./-]+\.(?:py|rs|toml|yml))`")
+FILE_NAME = re.compile(r"`([\w./-]+\.(?:go|py|rs|toml|yml))`")
 FAILURE = re.compile(r"^VIOLATED|\b[1-9]\d* failed", re.MULTILINE)
 TIME = re.compile(r"\bin [\d.]+ ?s\b")
 SECONDS_PER_COMMAND = 1800
@@ -75,10 +76,11 @@ def is_excerpt(shown: str, printed: str) -> bool:
     """Whether the parts of `shown` are whole lines of `printed`, in order, apart from times."""
     rest = "\n" + comparable(printed)
     for part in re.split(r"^\.\.\.\n", comparable(shown), flags=re.MULTILINE):
-        _, found, after = rest.partition("\n" + part)
+        lines = " .*\n".join(map(re.escape, part.split(" ...\n")))
+        found = re.search("\n" + lines, rest)
         if not found:
             return False
-        rest = "\n" + after
+        rest = "\n" + rest[found.end() :]
     return True
 
 
@@ -96,7 +98,7 @@ def follow(page: str, source: str, reader: Reader) -> None:
             for step in re.split(r"^\$ ", block, flags=re.MULTILINE)[1:]:
                 command, shown = step.split("\n", 1)
                 reader.type(command.split(" #")[0].strip(), shown)
-        else:
+        elif language != "text":
             reader.append(name, block)
 
 

@@ -22,9 +22,10 @@ const (
 // child is the process of one start of a node. Its folder has the disk, the server's log, and the runtime's last words.
 // It stays in Highwater's process group, and the folder in Highwater's scratch folder, so both end with a search.
 type child struct {
-	folder   string
-	id       int // 0 once it is reaped
-	requests int // the descriptor of a pipe
+	folder         string
+	id             int // 0 once it is reaped
+	requests       int // the descriptor of a pipe
+	isInFirstStart bool
 }
 
 func startChild(folder string, start *request, saved *image, answers *os.File) *child {
@@ -111,7 +112,7 @@ func (c *child) postMortem() map[string]any {
 		// It may have answered before, so no answer is safe.
 		fail(fmt.Sprint("a node was ended by the signal: ", status.Signal()))
 	}
-	return readCrash(c.read("crash"), status.ExitStatus()).answer(lastLines(c.read("log")))
+	return readCrash(c.read("crash"), status.ExitStatus()).answer(lastLines(c.read("log")), c.isInFirstStart)
 }
 
 func (c *child) end() {

@@ -31,12 +31,16 @@ type crash struct {
 type frame struct{ function, place string }
 
 func readCrash(report string, exitCode int) (c crash) {
-	heading := regexp.MustCompile(`(?m)^(?:panic|fatal error|(SIGQUIT)): (.*)`).FindStringSubmatch(report)
-	if heading == nil {
+	// Earlier headings are of panics that were under way.
+	headings := regexp.MustCompile(`(?m)^\t?(?:panic|fatal error|(SIGQUIT)): (.*)`).FindAllStringSubmatch(report, -1)
+	if headings == nil {
 		return crash{message: fmt.Sprint("the server exits with code ", exitCode)}
 	}
+	heading := headings[len(headings)-1]
 	c.message, c.isLoop = heading[2], heading[1] != ""
 	failed := regexp.MustCompile(`(?m)^goroutine .*\[running.*\n(.+\n)*`).FindString(report)
+	// The driver's stack would only lead to main.
+	failed, _, _ = strings.Cut(failed, "\nhighwater/server.Serve(")
 	calls := regexp.MustCompile(`(?m)^(.+?)(?:\([^()]*\)| in goroutine \d+)?\n\t(.+:\d+)`)
 	for _, call := range calls.FindAllStringSubmatch(failed, -1) {
 		if place, isShown := shownPlace(call[1], call[2]); isShown {
@@ -77,7 +81,8 @@ func (c crash) place() string {
 }
 
 // answer returns the answer to the step, with the last lines of the server's log.
-func (c crash) answer(log []string) map[string]any {
+// A server that cannot start from an empty disk has a mistake in its harness or its configuration.
+func (c crash) answer(log []string, isFirstStart bool) map[string]any {
 	if c.isLoop {
 		return map[string]any{"limit": fmt.Sprintf("has computed for %v without an end, last at %s. Only a goroutine that "+
 			"blocks or yields lets others run. If it is only slow, raise %s", stepLimit(), cmp.Or(c.place(), "no line of yours"), limitVariable)}
@@ -92,6 +97,10 @@ func (c crash) answer(log []string) map[string]any {
 			why = strings.Join(append([]string{place + ": " + why}, stack...), "\n  ")
 		}
 		return map[string]any{"error": why}
+	}
+	if isFirstStart {
+		heading := "a node fails at its first start, when its file system is empty: " + c.message
+		return map[string]any{"error": strings.Join(slices.Concat([]string{heading}, log, stack), "\n  ")}
 	}
 	answer := map[string]any{"failed": c.message, "output": append(append([]string{}, log...), stack...)}
 	if place := c.place(); place != "" {

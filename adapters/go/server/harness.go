@@ -123,6 +123,17 @@ func Serve(h Harness) {
 	}
 }
 
+// The other claims need handlers or messages that a Harness does not have.
+var (
+	claimsOfProgress = []highwater.Claim{
+		highwater.ServingUnderLoad, highwater.FailingOver, highwater.Responsive, highwater.AnsweringEveryRequest,
+		highwater.SurvivingOneWayFaults, highwater.SurvivingSlowFollowers, highwater.SurvivingGrayFailures,
+	}
+	claimsOfLogs = []highwater.Claim{
+		highwater.AppliedValues, highwater.RefusingBelowMinInsync, highwater.CatchingUpWithoutWrites, highwater.LossesInTurn,
+	}
+)
+
 func (h *Harness) check() error {
 	switch {
 	case !sim.IsBuilt:
@@ -133,6 +144,11 @@ func (h *Harness) check() error {
 		return errors.New("Read, Log and Claims need a Write in the Harness")
 	case h.Tick < 0 || h.RecoveryTime < 0:
 		return errors.New("Tick and RecoveryTime must not be negative")
+	}
+	for _, claim := range h.Claims {
+		if !slices.Contains(claimsOfProgress, claim) && (h.Log == nil || !slices.Contains(claimsOfLogs, claim)) {
+			return fmt.Errorf("Claims has %q; give any of %q, and with Log any of %q", claim, claimsOfProgress, claimsOfLogs)
+		}
 	}
 	for _, id := range slices.Concat(slices.Collect(maps.Values(h.Hosts)), slices.Collect(maps.Values(h.Ports))) {
 		if id == highwater.Controller && h.Controller == nil || id > highwater.ID(h.Nodes) {

@@ -84,6 +84,7 @@ func (l *launcher) handle(line []byte) {
 		fallthrough
 	default:
 		l.busy = l.children[r.Instance]
+		l.busy.isInFirstStart = r.Op == "start" && r.Restarts == 0 && string(r.Disk) == "null"
 		l.busy.send(line)
 	}
 }
@@ -105,15 +106,16 @@ func (l *launcher) answer(fields map[string]any) {
 }
 
 func (l *launcher) hello(line []byte) (fields map[string]any) {
+	const noSuchFault = "the disk of a Go server has no such fault"
 	var usual bytes.Buffer
 	l.serve(line, &usual)
 	must(0, json.Unmarshal(usual.Bytes(), &fields))
 	fields["counts_unsynced"] = true
 	fields["refused_faults"] = map[string]string{
 		"duplicate":  "TCP delivers each byte once",
-		"torn_write": "not simulated for a Go server",
-		"corruption": "not simulated for a Go server",
-		"io_error":   "not simulated for a Go server",
+		"torn_write": noSuchFault,
+		"corruption": noSuchFault,
+		"io_error":   noSuchFault,
 	}
 	fields["nondeterminism"] = "the order of a map with pointers or channels as keys, an address in a message or " +
 		"a file, statistics of the runtime, an inode's number, and files in /proc, /sys or /dev"

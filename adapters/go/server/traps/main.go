@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"highwater"
 	"highwater/server"
+	"log"
 	"os"
 	"strings"
 	"time"
@@ -42,6 +43,9 @@ func main() {
 
 func start(self server.Node) {
 	begin := traps[self.Text("case")]
+	if self.Text("case") == "configured" {
+		log.Fatal(os.ReadFile("server.yml")) // configured
+	}
 	if begin == nil {
 		begin = keeper
 	}

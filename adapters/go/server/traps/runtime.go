@@ -71,6 +71,11 @@ func init() {
 			go failDeeply() // caller
 			return nil
 		}),
+		"unknown-rule": func(self server.Node) func() any {
+			return func() any {
+				return self.Rule("missing") // rule
+			}
+		},
 		"unlock": each(func() any {
 			new(sync.Mutex).Unlock() // unlock
 			return nil

@@ -161,6 +161,11 @@ func TestDeathsAreFindingsWithLogAndStack(t *testing.T) {
 	expect(t, 1, search("unlock", 1), "unlock of unlocked mutex "+place("unlock"))
 }
 
+func TestMistakesOfAHarnessAreNoFindings(t *testing.T) {
+	expect(t, 2, search("configured", 1), "its first start", "open server.yml: no such file", lineOf("main.go", "configured"))
+	expect(t, 2, search("unknown-rule", 1), lineOf("runtime.go", "rule")+`: there is no Rule "missing"`)
+}
+
 func TestHarnessMayTolerateExitsAndUDP(t *testing.T) {
 	t.Setenv("TOLERANT", "1")
 	expect(t, 0, replay(t, map[string]any{"case": "fatal"}, tick), "> the last words", "stops")

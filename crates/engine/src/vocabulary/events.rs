@@ -6,7 +6,8 @@ use crate::panel::{EventKind, Tone};
 pub static TIME: EventKind = EventKind { labels: &["{0}"], ..EventKind::new("time", "{}") };
 
 /// A line of a node's own log, or of its stack.
-pub static OUTPUT: EventKind = EventKind { labels: &[""], ..EventKind::new("node_output", "{}") };
+pub static OUTPUT: EventKind =
+    EventKind { labels: &[""], follows: &["node_output"], ..EventKind::new("node_output", "{}") };
 
 /// A request or a node that waits.
 pub static STALL_WAITS: EventKind =

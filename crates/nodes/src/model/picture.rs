@@ -32,7 +32,9 @@ const COMMITTED: Mark = Mark {
 pub(crate) fn draw(simulator: Simulator<'_>, world: &World, panel: &mut Panel) {
     let shared = &world.shared;
     let setup = simulator.setup;
-    let logs: Vec<_> = Id::all(setup.nodes).filter_map(|node| world.log(simulator, node)).collect();
+    // A node whose restart has panicked has no view, but the others must keep their places.
+    let log = |node| setup.log.map(|_| world.log(simulator, node).unwrap_or_default());
+    let logs: Vec<_> = Id::all(setup.nodes).filter_map(log).collect();
     let leader = logs.iter().filter(|log| log.leads).max_by_key(|log| log.epoch);
     let isr = leader.map_or(NodeSet::EMPTY, |leader| leader.isr);
     panel.cut_links.clear();
