@@ -12,6 +12,8 @@ import (
 	"runtime/debug"
 )
 
+var isBeforeGo127 bool
+
 // Highwater sets the variable, so that output before Serve is redirected too.
 func init() {
 	if os.Getenv("HIGHWATER_NODE") != "" {
@@ -41,6 +43,10 @@ func Serve(model Model) {
 func ServeStreams(model Model, input io.Reader, output io.Writer) error {
 	if model.Replica.Start == nil || model.Controller != nil && model.Controller.Start == nil {
 		return errors.New("each Role of the Model needs a Start")
+	}
+	// The checks of goroutines and of lost data rely on its runtime and its encoding/json.
+	if isBeforeGo127 && !process.SimulatesGoroutines {
+		return fmt.Errorf("nodes need Go 1.27 or later, not %s", runtime.Version())
 	}
 	h := &host{model: model, instances: map[uint64]*instance{}, goroutines: newGoroutineWatch()}
 	reader, writer := bufio.NewReaderSize(input, 1<<16), bufio.NewWriterSize(output, 1<<16)

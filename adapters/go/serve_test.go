@@ -89,6 +89,7 @@ func TestStep(t *testing.T) {
 			}
 		}},
 		"answers an empty log":    {`"values":[]`, func(io *hw.IO) { io.AnswerLog(1, nil) }},
+		"attaches a line":         {`"output":["term 2"]`, func(io *hw.IO) { io.Logf("term %d", 2) }},
 		"answers no value":        {`"value":null`, func(io *hw.IO) { io.AnswerValue(1, 0) }},
 		"refuses an unknown rule": {`{"error":"serve_test.go:`, func(io *hw.IO) { io.Rule("typo") }},
 	} {

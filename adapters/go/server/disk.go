@@ -49,7 +49,10 @@ func mount(root string, saved *image) *disk {
 	d.scan()
 	if saved != nil {
 		d.durable, d.saved = saved.durableNames(d.live), saved
+	} else if temporary := d.live["/tmp"]; temporary != nil {
+		d.durable["/tmp"] = temporary
 	}
+	d.areNamesStale = true // a package may have written as it was initialized
 	return d
 }
 
@@ -208,10 +211,11 @@ func (d *disk) save(to interface {
 		put(newImage(d.durable, d.durable, false))
 		to.Sync()
 	}
-	if !maps.Equal(d.live, d.durable) {
+	everything := newImage(d.live, d.durable, true)
+	if everything.Durable != nil && everything.hasUnsyncedData() {
 		put(newImage(d.live, d.live, false))
 	}
-	put(newImage(d.live, d.durable, true))
+	put(everything)
 	d.isChanged, d.isSynced = false, false
 }
 

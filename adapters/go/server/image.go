@@ -90,9 +90,13 @@ func readImage(saved highwater.Data) *image {
 	return fields.Image
 }
 
+func (i *image) hasUnsyncedData() bool {
+	return slices.ContainsFunc(i.Files, func(f imageFile) bool { return f.Durable != nil })
+}
+
 // settled returns the image with all of it durable, or nil if that changes nothing.
 func (i *image) settled() *image {
-	if i == nil || i.Durable == nil && !slices.ContainsFunc(i.Files, func(f imageFile) bool { return f.Durable != nil }) {
+	if i == nil || i.Durable == nil && !i.hasUnsyncedData() {
 		return nil
 	}
 	live := names{}

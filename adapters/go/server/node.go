@@ -142,6 +142,8 @@ func (n *node) Write(io *highwater.IO, value highwater.Value) {
 		err := ErrRefused
 		if n.isStarted {
 			err = n.harness.Write(value)
+		} else {
+			fmt.Println("Start has not returned")
 		}
 		answer := io.Acknowledge
 		if errors.Is(err, ErrRefused) {

@@ -6,6 +6,7 @@ import (
 	"highwater"
 	"highwater/server"
 	"log"
+	"net"
 	"os"
 	"strings"
 	"time"
@@ -36,9 +37,17 @@ func main() {
 			}
 			return ""
 		},
+		Controller:   controller(),
 		MayExit:      os.Getenv("TOLERANT") != "",
 		NeedsOnlyTCP: os.Getenv("TOLERANT") != "",
 	})
+}
+
+func controller() func(server.Node) {
+	if os.Getenv("WITH_CONTROLLER") == "" {
+		return nil
+	}
+	return func(server.Node) { must(net.Listen("tcp", ":7")) }
 }
 
 func start(self server.Node) {

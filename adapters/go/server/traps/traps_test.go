@@ -125,6 +125,11 @@ func TestDialsFail(t *testing.T) {
 	}
 }
 
+func TestControllerHasAName(t *testing.T) {
+	t.Setenv("WITH_CONTROLLER", "1")
+	expect(t, 1, search("dial", 20, "--address", "controller:7", "--until", "dialed: <nil>"), "controller → node-1: Accept")
+}
+
 func TestNoNodeReachesARealSocket(t *testing.T) {
 	listener := must(net.ListenTCP("tcp", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)}))
 	defer listener.Close()

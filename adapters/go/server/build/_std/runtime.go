@@ -76,7 +76,7 @@ func SimRun(f func(), nanoseconds int64, salt uint64) {
 // expect that a timer fires after its deadline and not exactly at it.
 func simReadClock() { sim.bubble.now += 100 }
 
-// simLeadMax is the time beyond a step's end up to which timers fire, if readings have moved the clock so far.
+// simLeadMax is the time beyond a step's end up to which timers fire. So readings rarely move one to the next step.
 const simLeadMax = 1e6
 
 func simAdvance(end int64) {
@@ -91,7 +91,7 @@ func simAdvance(end int64) {
 			})
 			if sim.waiting == 0 {
 				next := b.timers.wakeTime()
-				if next == 0 || next > end {
+				if next == 0 || next > end+simLeadMax {
 					b.now = max(b.now, end)
 					return
 				}
