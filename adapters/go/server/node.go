@@ -182,7 +182,7 @@ func (n *node) Act(_ *highwater.IO, action string, _ highwater.ID) {
 // exit stands for os.Exit.
 func (n *node) exit(code int) {
 	if !n.harness.MayExit {
-		sim.Fatal(fmt.Sprintf("the server exits with code %d; if it may, set MayExit", code))
+		sim.Fatal(fmt.Sprintf("the server exits with code %d (MayExit would allow that)", code))
 	}
 	n.hasExited = true
 	sim.Halt()
