@@ -84,6 +84,9 @@ pub(crate) const fn kind_named(name: &str) -> Kind {
 /// The kinds that need a declaration. Without it, they affect neither random runs nor the meaning of fuzz inputs.
 pub(crate) const OPTIONAL: Range<usize> = WAIT.0..KINDS;
 
+/// Number of kinds that a state can offer: all but the warm start.
+pub(crate) const OFFERED_KINDS: usize = WARM_START.0;
+
 pub(crate) fn all_kinds() -> impl Iterator<Item = Kind> {
     (0..KINDS).map(Kind)
 }
