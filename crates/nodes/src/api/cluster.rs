@@ -65,9 +65,21 @@ impl<N: Node> Cluster<N> {
     ) -> Outcome {
         if let Step::WarmStart { steps } = *step {
             return model.warm_start(self, steps, &mut |cluster, step, effects| {
-                cluster.apply(model, step, effects, None)
+                cluster.apply_single(model, step, effects, None)
             });
         }
+        self.apply_single(model, step, effects, story)
+    }
+
+    /// Applies a step that is no warm start.
+    #[inline]
+    pub(crate) fn apply_single(
+        &mut self,
+        model: &Nodes<N>,
+        step: &Step,
+        effects: &mut Effects,
+        story: Option<&mut Story>,
+    ) -> Outcome {
         let apply = || self.world.apply(model.simulator(), step, effects, story);
         let Some(trail) = &mut self.trail else { return apply() };
         trail.push(step);

@@ -16,6 +16,7 @@ use highwater_engine::test_scope::{Method, TestScope};
 use highwater_invariants::{Evidence, Findings, PropertyId, Renaming, Selection};
 
 impl<N: Node> Nodes<N> {
+    /// Applies and checks a step that is no warm start.
     #[inline]
     pub(crate) fn apply_checked(
         &self,
@@ -25,17 +26,12 @@ impl<N: Node> Nodes<N> {
         ghost: &mut Ghost<N>,
         findings: &mut Findings,
     ) -> Outcome {
-        if let Step::WarmStart { steps } = *step {
-            return self.warm_start(cluster, steps, &mut |cluster, step, effects| {
-                self.apply_checked(None, cluster, (step, effects), ghost, findings)
-            });
-        }
         let copy = (OwnGhost::<N>::LOOKS_AT_STEPS && before.is_none()).then(|| cluster.clone());
         cluster.world.note_epochs(self.spec(), step, effects);
         effects.fence = ghost.checks.fence(self.spec(), step);
         let counting = ghost.checks.goals();
         let look = counting.and_then(|it| it.commands.look(&self.setup, &cluster.world, step));
-        let outcome = cluster.apply(self, step, effects, None);
+        let outcome = cluster.apply_single(self, step, effects, None);
         if !outcome.is_refused() {
             if let Some(before) = look
                 && let Some(goals) = ghost.checks.goals_mut()
@@ -128,6 +124,11 @@ impl<N: Node> Checked for Nodes<N> {
         ghost: &mut Ghost<N>,
         findings: &mut Findings,
     ) -> Outcome {
+        if let Step::WarmStart { steps } = *step {
+            return self.warm_start(cluster, steps, &mut |cluster, step, effects| {
+                self.apply_checked(None, cluster, (step, effects), ghost, findings)
+            });
+        }
         self.apply_checked(None, cluster, (step, &mut Effects::default()), ghost, findings)
     }
 
