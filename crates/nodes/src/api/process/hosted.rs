@@ -50,7 +50,9 @@ impl Hosted {
     pub fn print<N: Node>(io: &mut Io<'_, N>, lines: &[Box<str>]) {
         let actor = Some(io.context.setup.host_index(io.id()));
         if let Some(story) = &mut io.context.story {
-            lines.iter().for_each(|line| story.happen(&OUTPUT, actor, [(&**line).into()]));
+            for line in lines {
+                story.happen(&OUTPUT, actor, [(&**line).into()]);
+            }
         }
     }
 
