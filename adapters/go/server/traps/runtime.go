@@ -12,6 +12,7 @@ import (
 	"os"
 	"os/signal"
 	"runtime"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -19,9 +20,10 @@ import (
 )
 
 var (
-	jobs  = make(chan chan time.Time)
-	pool  = sync.Pool{New: func() any { return mathrand.Int() }}
-	pokes int
+	jobs    = make(chan chan time.Time)
+	pool    = sync.Pool{New: func() any { return mathrand.Int() }}
+	pokes   int
+	garbage *[64]byte
 	// Libraries draw identifiers as they are initialized.
 	identifier = rand.Text()
 )
@@ -47,10 +49,11 @@ func init() {
 			}
 			return nil
 		}),
-		"clock":   each(useClock),
-		"action":  each(func() any { return fmt.Sprint(pokes, " pokes") }),
-		"address": each(func() any { log.Printf("%p %s", new(int), must(os.ReadFile("/proc/self/stat"))); return "logged" }),
-		"uuid":    each(func() any { return string(must(os.ReadFile("/proc/sys/kernel/random/uuid"))) }),
+		"pointers": each(orderOfPointers),
+		"clock":    each(useClock),
+		"action":   each(func() any { return fmt.Sprint(pokes, " pokes") }),
+		"address":  each(func() any { log.Printf("%p %s", new(int), must(os.ReadFile("/proc/self/stat"))); return "logged" }),
+		"uuid":     each(func() any { return string(must(os.ReadFile("/proc/sys/kernel/random/uuid"))) }),
 		"process": each(func() any {
 			runtime.LockOSThread()
 			return fmt.Sprint(os.Getpid(), " ", must(os.Hostname()), " ", runtime.GOMAXPROCS(8))
@@ -129,6 +132,18 @@ func contend() any {
 	}
 	all.Wait()
 	return fmt.Sprint(len(order), " turns ", order)
+}
+
+// orderOfPointers depends on addresses. They differ as soon as anything has allocated otherwise, here by chance.
+func orderOfPointers() any {
+	keys, noise := map[*[64]byte]int{}, must(os.ReadFile("/proc/sys/kernel/random/uuid"))
+	for i := range 40 {
+		for range noise[i%len(noise)] % 4 {
+			garbage = new([64]byte)
+		}
+		keys[new([64]byte)] = i
+	}
+	return slices.Collect(maps.Values(keys))
 }
 
 // useClock never ends on a clock that stands still while goroutines run.

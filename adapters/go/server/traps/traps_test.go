@@ -183,7 +183,8 @@ func TestBareSpinIsUndecided(t *testing.T) {
 }
 
 func TestRunThatDoesNotRepeatNamesCauses(t *testing.T) {
-	expect(t, 4, search("uuid", 5), "not deterministic", "a map with pointers", "/proc")
+	expect(t, 4, search("uuid", 5), "not deterministic", "files in /proc")
+	expect(t, 4, search("pointers", 5), "not deterministic", "a map with pointers")
 }
 
 func TestNothingOutlivesAKilledSearch(t *testing.T) {
