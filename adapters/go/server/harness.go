@@ -27,7 +27,7 @@ import (
 
 // Harness describes a server. Name, Nodes and Start are required.
 //
-// Its functions run in a node's process, each call in a goroutine of its own, so they may block.
+// Its functions run in a node's process, each call in a goroutine of its own, so they may block; NameMessage must not.
 type Harness struct {
 	Name string
 	// Nodes is the number of servers, from 1 to 8.
@@ -104,7 +104,7 @@ func (n Node) Text(name string) string { defer refusePanic(); return n.io.Text(n
 // refusePanic keeps a mistake of the harness from counting as a bug of the server.
 func refusePanic() {
 	if cause := recover(); cause != nil {
-		sim.Fatal(fmt.Sprint(mistakePrefix, cause))
+		fail(fmt.Sprint(cause))
 	}
 }
 

@@ -90,6 +90,7 @@ func (n *network) owner(address *net.TCPAddr) (id highwater.ID, exists bool) {
 	return id, exists
 }
 
+// freePort also counts the sockets, whose number names a connection. So it is called even if a port is given.
 func (n *network) freePort() int {
 	n.opened++
 	return 32768 + n.opened%28000

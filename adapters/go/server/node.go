@@ -56,7 +56,7 @@ func (h *Harness) startNode(io *highwater.IO, saved highwater.Data) highwater.No
 	const interval = 10 * time.Millisecond
 	for waited := time.Duration(0); n.harness.Log != nil && !n.hasView && !n.hasExited; waited += interval {
 		if waited > startTime {
-			sim.Fatal(mistakePrefix + "Start or Log has not returned within a minute of the node's start; " +
+			fail("Start or Log has not returned within a minute of the node's start; " +
 				"with Log, neither may wait for other nodes, so call the server's main loop by `go`")
 		}
 		n.run(interval, 0, func() {})

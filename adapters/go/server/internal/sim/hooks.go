@@ -21,7 +21,7 @@ type Network interface {
 
 // Disk learns what the server does to its files.
 type Disk interface {
-	// NamesChanged follows each change by a path. That may also have truncated a file.
+	// NamesChanged precedes each change by a path. That may also have truncated a file.
 	NamesChanged()
 	Changed(inode uint64)
 	// Mapped says that a file can change without a call of Changed from now on.
