@@ -24,7 +24,7 @@ fn the_first_rung_is_proved() {
     );
 }
 
-/// The exact search alone has 468,898 states. The boxes must begin again after a false alarm.
+/// The boxes must begin again after a false alarm.
 #[test]
 fn boxes_prove_two_elections_on_three_brokers() {
     let json = run(&format!("{EXPLORE} --operations write=1,decision=2,weak=0 --json"), 0).json();
@@ -51,6 +51,31 @@ fn the_first_rung_fails_without_a_rule() {
     );
     let json = run(&format!("{EXPLORE} {rung} --json"), 1).json();
     assert_eq!([&json["left_out"], &json["not_tested"]], [&serde_json::json!([]); 2]);
+}
+
+/// The leader of a proof chooses its proposals.
+#[test]
+fn a_counterexample_is_a_run_of_the_given_model() {
+    let folder = Folder::new();
+    let line = format!("{EXPLORE} {FIRST_RUNG} --without refuse-below-min-insync --json");
+    let json = folder.run(&line, 1).json();
+    let scenario = json["counterexample"]["scenario"].to_string();
+    assert!(scenario.contains(r#""lag""#), "{scenario}");
+    assert!(!json.to_string().replace('-', "_").contains("any_pace"), "{json}");
+}
+
+/// A leader that took any joiner for keeping pace would violate an invariant within these bounds. A real one does not.
+#[test]
+fn a_proof_keeps_the_targets_where_safety_rests_on_them() {
+    let options = format!(
+        "--without join-with-inherited --operations write=1,decision={},weak=0",
+        sized(1, 3)
+    );
+    let text = run(&format!("{EXPLORE} {options}"), 0).words();
+    assert!(
+        text.contains("(unlike the defaults: leases 0, without join-with-inherited)"),
+        "{text}"
+    );
 }
 
 #[test]

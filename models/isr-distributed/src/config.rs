@@ -30,7 +30,9 @@ declare_model! {
         /// Revision of the protocol.
         revision: Revision,
         /// Whether a broker may take itself for deaf at any tick, as in a proof.
-        pub(crate) any_silence: AnySilence,
+        pub(crate) any_silence: ForProofs,
+        /// Whether a leader may take any followers for keeping pace, as in a proof.
+        pub(crate) any_pace: ForProofs,
 
         /// A leader refuses an ALL_ISR write while its ISR is below the minimum.
         pub(crate) refuse_below_min_insync: bool,
@@ -117,7 +119,8 @@ impl Default for Settings {
             drift: 25,
             excess_losses: 0,
             revision: Revision(ISR_DISTRIBUTED_REVISION),
-            any_silence: AnySilence(false),
+            any_silence: ForProofs(false),
+            any_pace: ForProofs(false),
             refuse_below_min_insync: true,
             hold_hw_below_min_insync: true,
             join_with_inherited: true,
@@ -194,12 +197,12 @@ impl Field for Revision {
     }
 }
 
-/// For proofs: a broker counts no silence, and sends what a hearing and a deaf one would. The network may lose either
-/// message, so these runs include all others, with a sixth of each broker's states.
+/// A switch that a proof turns on. It replaces some bookkeeping by all that the bookkeeping could lead to, so it keeps
+/// every run, with far fewer states.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct AnySilence(pub bool);
+pub(crate) struct ForProofs(pub bool);
 
-impl Field for AnySilence {
+impl Field for ForProofs {
     fn parameter<M: Clone + 'static>(
         name: &'static str,
         help: &'static str,

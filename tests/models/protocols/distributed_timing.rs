@@ -5,6 +5,7 @@ use highwater::isr_distributed::{Broker, model};
 use highwater::model::{Model, Operation};
 use highwater::nodes::{Cluster, Id, LogNode, LogView, Nodes, Step};
 use highwater::run::Scenario;
+use highwater_base::debug_text::exact_differences;
 use highwater_base::test_size::sized;
 use highwater_engine::model::without;
 use highwater_engine::search::{SequenceOptions, Sequences};
@@ -73,10 +74,11 @@ fn without_time(step: &Step) -> Step {
     Step::from_json(&json.parse().unwrap()).unwrap()
 }
 
-/// As in a proof.
-fn with_any_silence(mut model: Nodes<Broker>) -> Nodes<Broker> {
-    let parameter = model.parameters().into_iter().find(|it| it.name() == "any_silence");
+/// Turns on a switch of proofs.
+fn for_proofs(mut model: Nodes<Broker>, switch: &str) -> Nodes<Broker> {
+    let parameter = model.parameters().into_iter().find(|it| it.name() == switch);
     parameter.unwrap().set(&mut model, &true.into()).unwrap();
+    model.complete().unwrap();
     model
 }
 
@@ -88,7 +90,7 @@ fn logs(cluster: &Cluster<Broker>) -> Vec<(Id, LogView)> {
 fn first_difference(model: Nodes<Broker>) -> Option<u64> {
     // Heartbeats without a time are equal, and must not be lost for that.
     let leased = with(model, "copies=255");
-    let unleased = with_any_silence(with(leased.clone(), "leases=0"));
+    let unleased = for_proofs(with(leased.clone(), "leases=0"), "any_silence");
     let options = SequenceOptions { operations: 20..=200, ..SequenceOptions::default() };
     let source = Sequences::usual(&leased).source(&leased, &options);
     (0..sized(200, 5000)).find(|&sequence| {
@@ -115,7 +117,7 @@ fn any_silence_keeps_every_run() {
     let mut registrations = 0;
     for min_insync in [1, 2] {
         let counting = with(model(), &format!("copies=255 leases=0 min_insync={min_insync}"));
-        let any = with_any_silence(counting.clone());
+        let any = for_proofs(counting.clone(), "any_silence");
         let options = SequenceOptions { operations: 20..=200, ..SequenceOptions::default() };
         let source = Sequences::usual(&counting).source(&counting, &options);
         for sequence in 0..sized(100, 3000) {
@@ -133,6 +135,63 @@ fn any_silence_keeps_every_run() {
         }
     }
     assert!(registrations > 0, "no first process has taken itself for deaf");
+}
+
+/// The step with another choice, if it is one of a broker.
+fn choosing(step: &Step, chosen: u8) -> Step {
+    let mut step = step.clone();
+    if step.node() != Some(Id::CONTROLLER)
+        && let Step::Deliver { choice, .. }
+        | Step::Timeout { choice, .. }
+        | Step::Write { choice, .. }
+        | Step::LeaderWrite { choice, .. }
+        | Step::Read { choice, .. } = &mut step
+    {
+        *choice = chosen;
+    }
+    step
+}
+
+/// Whether two clusters have the same messages and requests, and the same node after a step, apart from its targets.
+fn are_alike(clusters: [&Cluster<Broker>; 2], step: &Step) -> bool {
+    let [one, other] = clusters;
+    let texts = clusters.map(|it| format!("{:?}", it.nodes().find(|it| Some(it.0) == step.node())));
+    let is_of_pace =
+        |path: &str| ["target", "keeping_pace", "renewed"].iter().any(|it| path.contains(it));
+    one.messages().eq(other.messages())
+        && one.waiting().eq(other.waiting())
+        && exact_differences(&texts[0], &texts[1]).iter().all(|it| is_of_pace(&it.0))
+}
+
+/// A proof keeps no targets. For each step of the real leader, it must have a choice that does the same.
+#[test]
+fn any_pace_keeps_every_run() {
+    let mut chosen = [0; 2];
+    for parameters in ["min_insync=2", "min_insync=1 retention=0", "nodes=4 retention=1000"] {
+        let real = with(model(), &format!("leases=0 {parameters}"));
+        let any = for_proofs(real.clone(), "any_pace");
+        let options = SequenceOptions { operations: 20..=300, ..SequenceOptions::default() };
+        let source = Sequences::usual(&real).source(&real, &options);
+        for sequence in 0..sized(60, 3000) {
+            let drawn = source.draw(0, sequence, Vec::new());
+            let [mut cluster, mut like] = [&real, &any].map(|it| it.start(0).unwrap());
+            for step in drawn.operations {
+                if real.apply(&mut cluster, &step).is_refused() {
+                    continue;
+                }
+                let found = (0..16).find_map(|choice| {
+                    let mut next = like.clone();
+                    let is_applied = !any.apply(&mut next, &choosing(&step, choice)).is_refused();
+                    (is_applied && are_alike([&cluster, &next], &step)).then_some((choice, next))
+                });
+                let (choice, next) =
+                    found.unwrap_or_else(|| panic!("{parameters}, run {sequence}: {step:?}"));
+                chosen[usize::from(matches!(step, Step::Timeout { .. }))] += u32::from(choice > 0);
+                like = next;
+            }
+        }
+    }
+    assert!(chosen.iter().all(|&it| it > 0), "the first choice has always been enough: {chosen:?}");
 }
 
 /// A proof has no leases, and must cover the same protocol as a search.

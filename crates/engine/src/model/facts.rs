@@ -18,6 +18,8 @@ pub struct Facts {
     /// The number of operations in a random run. By default, a search tries 5 to 40, and longer runs as long as they
     /// reach states that shorter ones do not.
     pub usual_length: Option<RangeInclusive<u32>>,
+    /// The number of runs in a search without a limit. That should end within a minute on two cores.
+    pub usual_runs: u64,
     /// The classes of operations that bounds of an exploration can name, by number. By default these are the kinds.
     pub classes: &'static [&'static str],
     /// A description, in one sentence, of a class that is not a kind of operations.
@@ -59,6 +61,7 @@ impl Facts {
             statements: M::Operation::statements(),
             weight: |_| 1,
             usual_length: None,
+            usual_runs: 1_000_000,
             classes: kinds,
             describe_class: |_| "",
             usual_bounds: "",

@@ -90,7 +90,7 @@ impl Field {
 }
 
 fn texts(table: &Table<'_>, transition: Transition) -> [String; 2] {
-    [transition.from, transition.to].map(|it| table.state(it).host.fields())
+    [transition.from, transition.to].map(|it| table.host(it).fields())
 }
 
 /// The fields that a transition changes, and whether each grows.

@@ -76,9 +76,9 @@ impl Trials {
         let mut judge = |wire| {
             table.meter.spend(Meter::REAL_STEP)?;
             monitors.restore(table, state.monitor, nodes);
-            monitors.subject.world().shared.wire = wire;
+            monitors.checker.subject.world().shared.wire = wire;
             take_network_read();
-            Ok(caught(|| monitors.subject.judge_properties(step)).ok())
+            Ok(caught(|| monitors.checker.subject.judge_properties(step)).ok())
         };
         let explored = judge(networks.wire(0))?;
         if !take_network_read().is_listed {

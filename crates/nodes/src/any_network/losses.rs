@@ -2,11 +2,12 @@
 //! counts as lost only if recovery does not bring it back. The network may first lose all messages in flight.
 
 use super::ids::{MonitorId, NodeStateId, StateId};
+use super::isolated::with_watchdog;
 use super::monitors::Monitors;
 use super::sets::PerHost;
 use super::space::Space;
 use super::stop::{Meter, Stop};
-use super::table::{Table, with_watchdog};
+use super::table::Table;
 use super::visited::State;
 use crate::Step;
 use crate::checks::{Checks, Missing};
@@ -48,7 +49,7 @@ impl Losses {
         state: &State,
     ) -> Result<bool, Stop> {
         let states = space.table.meter.states;
-        let missing = space.monitors.all[state.monitor].missing;
+        let missing = space.monitors.known.all[state.monitor].missing;
         if let Some(missing) = missing
             && Some(missing) > self.found.map(|it| it.missing)
             && let Some(nodes) = space.find_members(state, |table, monitors, nodes| {
@@ -75,8 +76,8 @@ fn try_recovery(
 ) -> Result<bool, Stop> {
     monitors.restore(table, monitor, &nodes);
     let spec = table.spec();
-    let checks = monitors.subject.checks().clone();
-    let mut trial = Trial { spec, world: monitors.subject.world(), checks, steps: 0 };
+    let checks = monitors.checker.subject.checks().clone();
+    let mut trial = Trial { spec, world: monitors.checker.subject.world(), checks, steps: 0 };
     // The replay reports a panic.
     let _ = caught(|| {
         progress::stop_faults(spec, &mut trial).and_then(|()| progress::recover(spec, &mut trial))

@@ -4,6 +4,7 @@
 use super::boxes::Tracked;
 use super::stop::{Counts, OUT_OF_MEMORY, Proceed, Stop};
 use super::worker::{Event, Job, Verdict, Worker};
+use std::cmp::Ordering;
 
 /// The effort of the exact search before the boxes begin. So a small model never sees a state that no run reaches.
 const HEAD_START: u64 = 2_000_000;
@@ -16,6 +17,9 @@ const GROWTH_OF_STATES: u64 = 4;
 /// level multiplies the states by more, so the exact search would need that effort anyway.
 const LEAD_FACTOR: u64 = 4;
 const LEAD_MAX: u32 = 2;
+
+/// Once the boxes have been ahead, their share doubles with each such effort of the exact search, until they are behind.
+const DOUBLING: u64 = 1 << 24;
 
 /// What a rung passes on to those above it.
 #[derive(Clone, Default)]
@@ -43,8 +47,8 @@ impl Lessons {
     }
 
     /// The effort that the boxes may have spent.
-    fn share(&self, exact: Counts, lead: u32) -> u64 {
-        let share = exact.effort * LEAD_FACTOR.pow(lead);
+    fn share(&self, exact: Counts, factor: u64) -> u64 {
+        let share = exact.effort.saturating_mul(factor);
         if self.boxes_effort > 0 {
             share.max(GROWTH_OF_BOXES * self.boxes_effort)
         } else if exact.effort > HEAD_START.max(GROWTH_OF_STATES * self.exact_effort) {
@@ -64,6 +68,8 @@ pub(super) struct Race<'r> {
     /// How far each stage is.
     pub boxes: Counts,
     exact: Counts,
+    /// The effort of the exact search when the boxes got ahead, unless they have been behind since.
+    led_at: Option<u64>,
     /// The verdict of the boxes.
     pub verdict: Option<Verdict>,
     lessons: Lessons,
@@ -74,7 +80,7 @@ impl<'r> Race<'r> {
     pub(super) fn new(job: Option<Job>, lessons: Lessons, proceed: Proceed<'r>) -> Self {
         let job = job.filter(|_| !lessons.have_failed);
         let (boxes, exact) = Default::default();
-        Self { proceed, job, worker: None, boxes, exact, verdict: None, lessons }
+        Self { proceed, job, worker: None, boxes, exact, led_at: None, verdict: None, lessons }
     }
 
     /// The exact search calls this as it goes. It lets the boxes run, and ends that search once they have a verdict.
@@ -96,7 +102,7 @@ impl<'r> Race<'r> {
 
     fn take_turn(&mut self) -> Result<(), Stop> {
         (self.proceed)(self.exact)?;
-        while self.boxes.effort < self.lessons.share(self.exact, self.lead()) && self.advance() {
+        while self.is_turn_of_boxes() && self.advance() {
             match (self.proceed)(self.boxes) {
                 Ok(()) => {}
                 memory @ Err(Stop::Limit(OUT_OF_MEMORY)) => return memory,
@@ -105,6 +111,17 @@ impl<'r> Race<'r> {
             }
         }
         Ok(())
+    }
+
+    fn is_turn_of_boxes(&mut self) -> bool {
+        self.led_at = match self.boxes.level.cmp(&self.exact.level) {
+            Ordering::Less => None,
+            Ordering::Equal => self.led_at,
+            Ordering::Greater => self.led_at.or(Some(self.exact.effort)),
+        };
+        let since = self.led_at.map_or(0, |it| self.exact.effort.saturating_sub(it));
+        let factor = LEAD_FACTOR.pow(self.lead()) << (since / DOUBLING).min(32);
+        self.boxes.effort < self.lessons.share(self.exact, factor)
     }
 
     fn lead(&self) -> u32 {

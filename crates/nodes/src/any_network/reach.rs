@@ -36,5 +36,5 @@ pub(super) fn replay(
     transition: TransitionId,
 ) -> Result<u128, Stop> {
     let (start, steps) = path::run_to(space, visited, state, Suffix::Step(transition))?;
-    space.monitors.replay(start, &steps)?.ok_or(Stop::Violation(start, steps))
+    space.monitors.checker.replay(start, &steps)?.ok_or(Stop::Violation(start, steps))
 }

@@ -39,6 +39,9 @@ impl<N: Node> ErasedModel for Nodes<N> {
     }
 }
 
+/// The ghost state of any model.
+pub(super) type AnyGhost = Box<dyn Any>;
+
 pub(super) trait Subject {
     /// Goes to an initial state; false if there is none with this number.
     fn start(&mut self, start: usize, findings: &mut Findings) -> bool;
@@ -68,7 +71,7 @@ pub(super) trait Subject {
     }
 
     /// A copy of the ghost state, for [`Subject::restore`].
-    fn ghost(&mut self) -> Box<dyn Any>;
+    fn ghost(&mut self) -> AnyGhost;
 
     fn restore(&mut self, ghost: &dyn Any);
 
@@ -155,7 +158,7 @@ impl<N: Node> Subject for TypedSubject<'_, N> {
         words.wide_hash()
     }
 
-    fn ghost(&mut self) -> Box<dyn Any> {
+    fn ghost(&mut self) -> AnyGhost {
         Box::new(self.run().1.clone())
     }
 

@@ -1,12 +1,24 @@
 //! The change that [`Node::for_proofs`] makes to a model.
 //!
 //! It keeps every run of the model, so a clean verdict need not name it. But it may add runs, so a violation is
-//! replayed without it.
+//! replayed without it, or else [retraced](retrace).
 
-use crate::{Node, Nodes};
+use super::budget::Budget;
+use super::checker::Checker;
+use super::guided::Guided;
+use super::ids::LabelId;
+use super::space::Space;
+use super::stop::{Counts, Stop};
+use super::subject::ErasedModel;
+use super::visited::State;
+use crate::{Node, Nodes, Step};
 use highwater_engine::model::{Fixed, Model, Parameter};
+use highwater_invariants::Selection;
 use serde_json::Value;
 use std::sync::Arc;
+
+/// The most work for retracing a run: some seconds.
+const RETRACING_WORK: u64 = 400_000_000;
 
 pub(super) struct Widening<N: Node> {
     /// The parameters that it changes, each with its value before and after.
@@ -17,6 +29,7 @@ pub(super) struct Widening<N: Node> {
 
 pub(super) fn widened<N: Node>(mut model: Nodes<N>) -> Nodes<N> {
     N::for_proofs(Arc::make_mut(&mut model.config));
+    model.declare_choices();
     model
 }
 
@@ -42,8 +55,9 @@ impl<N: Node> Widening<N> {
         changes.map(|(parameter, before, _)| (parameter, before))
     }
 
-    /// The model without the change, if that is valid.
+    /// The model without the change, if there is one, and that is valid.
     pub(super) fn undone(&self, model: &Nodes<N>) -> Option<Nodes<N>> {
+        self.in_force(model).next()?;
         let mut own = model.clone();
         for (parameter, before) in self.in_force(model) {
             parameter.set(&mut own, before).ok()?;
@@ -56,4 +70,36 @@ impl<N: Node> Widening<N> {
         let words = |it: &Parameter<_>| format!(", {} {}", it.option(), it.as_typed(model));
         self.in_force(model).map(|(parameter, _)| words(parameter)).collect()
     }
+}
+
+/// Looks for a violation of the given model, among its runs in which the checks see what they see in a violating run
+/// of the widened one. The given model may need more steps for that, such as timeouts.
+pub(super) fn retrace(
+    [given, wide]: [&dyn ErasedModel; 2],
+    (start, steps): (usize, &[Step]),
+    (budget, selection): (&Budget, Selection),
+) -> Result<(), Stop> {
+    let proceed = |counts: Counts| {
+        if counts.work < RETRACING_WORK { Ok(()) } else { Err(Stop::Limit("too much work")) }
+    };
+    let mut space = Space::new(given.spec(), given.subject(selection), budget, &proceed)?;
+    let mut run = Checker::new(wide.subject(selection))?;
+    let (mut state, mut epochs, mut monitors) = (State::default(), Vec::new(), Vec::new());
+    let mut steps = steps.iter();
+    let mut holds = run.checked(|it, findings| it.start(start, findings))?.is_some();
+    while holds {
+        let subject = &mut space.monitors.checker.subject;
+        subject.restore(&*run.subject.ghost());
+        subject.world().clone_from(run.subject.world());
+        let unlimited = space.observe(&mut state, &mut epochs);
+        monitors.extend([unlimited, state.monitor]);
+        let Some(step) = steps.next() else { break };
+        holds = run.checked(|it, findings| it.apply(step, findings))?.is_some();
+    }
+    monitors.reverse();
+    let Some(&last) = monitors.first() else { return Ok(()) };
+    // Unless an entry is lost there, the goal is one that no run gets to. So the search visits all it can.
+    let is_loss = holds && space.monitors.known.all[last].missing.is_some();
+    let label = (!is_loss).then_some(LabelId::PANIC);
+    Guided::new(&mut space, &monitors, label)?.find_violation(&mut space).map(drop)
 }

@@ -4,7 +4,7 @@
 //!
 //! It runs only while the thread of its rung waits.
 
-use super::boxes::{self, Tracked};
+use super::boxes::{self, Memory, Tracked};
 use super::budget::Budget;
 use super::coverage::Coverage;
 use super::space::Space;
@@ -90,15 +90,15 @@ impl Worker {
 
 impl Job {
     fn explore(&self, tracked: &mut Tracked, proceed: Proceed<'_>) -> Option<Verdict> {
-        let mut subject = self.code.subject(self.selection);
-        let mut space = Space::new(self.code.spec(), &mut *subject, &self.budget, proceed).ok()?;
-        let result = boxes::prove(&mut space, tracked).map(|it| it.1);
+        let subject = self.code.subject(self.selection);
+        let mut space = Space::new(self.code.spec(), subject, &self.budget, proceed).ok()?;
+        let result = boxes::prove(&mut space, tracked, Memory::USUAL).map(|it| it.1);
         space.table.meter.check().ok()?;
         match &result {
             Ok(_) | Err(Stop::Loss(..)) => Some(result),
             // A collision that no run reaches may have stood for a real state.
             Err(Stop::Violation(start, steps)) => {
-                space.monitors.replay(*start, steps).ok()?.is_none().then_some(result)
+                space.monitors.checker.replay(*start, steps).ok()?.is_none().then_some(result)
             }
             Err(_) => None,
         }

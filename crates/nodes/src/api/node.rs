@@ -166,10 +166,16 @@ pub trait Node: Sized + 'static {
     /// given one, or the proof would miss bugs. For example, a node may drop a count of its retries, and send at each
     /// timeout what it would send at any count: the network can lose the rest.
     ///
-    /// Make the change by a parameter. A violation is then replayed without the change, and the verdict names the
-    /// parameter if only the changed model has that violation.
+    /// Make the change by a parameter. After a violation, the proof then looks for a like run without the change. The
+    /// verdict names the parameter if it finds none.
     fn for_proofs(config: &mut Self::Config) {
         let _ = config;
+    }
+
+    /// Whether the replicas call [`Io::choose`] in this configuration, such as only in that of [`Node::for_proofs`].
+    fn chooses_in(config: &Self::Config) -> bool {
+        let _ = config;
+        Self::CHOOSES
     }
 
     /// The most nodes that may lose power or their disks in one run, by both faults together; with

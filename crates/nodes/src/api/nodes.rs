@@ -104,6 +104,13 @@ impl<N: Node> Nodes<N> {
         Self::of(nodes, config, Role { is_replayed: true, ..role::<N>() }, Replayed::<N>::down)
     }
 
+    /// Follows a change of the configuration. A program declares its choices itself.
+    pub(crate) fn declare_choices(&mut self) {
+        if !self.setup.is_hosted {
+            self.setup.replica.chooses = N::chooses_in(&self.config);
+        }
+    }
+
     pub(crate) fn of(
         nodes: usize,
         config: N::Config,
@@ -117,7 +124,7 @@ impl<N: Node> Nodes<N> {
         let setup = Setup {
             name: N::Config::declared_name(),
             nodes,
-            replica,
+            replica: Role { chooses: N::chooses_in(&config), ..replica },
             controller: None,
             faults: Faults::usual(),
             copies: COPIES,

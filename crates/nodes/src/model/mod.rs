@@ -71,6 +71,7 @@ impl<N: Node> Model for Nodes<N> {
         Facts {
             weight: step::weight,
             usual_length: Some(generate::lengths(self)),
+            usual_runs: generate::usual_runs(self),
             classes: &step::CLASSES,
             usual_bounds: N::BOUNDS,
             legend: if setup.declared.counts_from_zero {
@@ -127,6 +128,7 @@ impl<N: Node> Model for Nodes<N> {
 
     fn complete(&mut self) -> Result<(), BadParameter> {
         check_parameters(self)?;
+        self.declare_choices();
         if let Some(claim) = self.claims.stress().lacks(self.spec()) {
             let why = format!("that needs {}", claim.in_words(&self.setup));
             return Err(BadParameter::new(STRESS, why));

@@ -3,7 +3,7 @@
 mod catch_ups;
 mod targets;
 
-use crate::broker::Replica;
+use crate::broker::{Io, Replica};
 use crate::config::Settings;
 use crate::log::Offset;
 use crate::messages::{BrokerEpoch, Fetch, Proposal, Round};
@@ -29,6 +29,8 @@ pub(crate) struct LeaderView<'l> {
     pub mark: Mark,
     /// Its log's end at the election.
     pub inherited: Offset,
+    /// Whether it waits for the outcome of a proposal.
+    pub has_proposal: bool,
 }
 
 impl LeaderView<'_> {
@@ -49,7 +51,7 @@ pub(crate) enum Followers {
 impl Followers {
     pub(crate) fn new(in_sync: Set<Id>, rules: &Settings) -> Self {
         if rules.judge_by_targets {
-            Self::ByTargets(Targets::new(in_sync))
+            Self::ByTargets(Targets::new(in_sync, rules))
         } else {
             Self::ByCatchUps(CatchUps::default())
         }
@@ -67,9 +69,10 @@ impl Followers {
         id: Id,
         fetch: Fetch,
         leader: &LeaderView<'_>,
+        io: &mut Io,
     ) -> Option<Proposal> {
         match self.update(leader) {
-            Self::ByTargets(it) => it.on_fetch(id, fetch, leader),
+            Self::ByTargets(it) => it.on_fetch(id, fetch, leader, io),
             Self::ByCatchUps(it) => it.on_fetch(id, fetch, leader),
         }
     }
@@ -80,9 +83,13 @@ impl Followers {
         }
     }
 
-    pub(crate) fn on_lag_timeout(&mut self, leader: &LeaderView<'_>) -> Option<Proposal> {
+    pub(crate) fn on_lag_timeout(
+        &mut self,
+        leader: &LeaderView<'_>,
+        io: &mut Io,
+    ) -> Option<Proposal> {
         match self {
-            Self::ByTargets(it) => it.on_lag_timeout(leader),
+            Self::ByTargets(it) => it.on_lag_timeout(leader, io),
             Self::ByCatchUps(it) => it.on_lag_timeout(leader),
         }
     }
@@ -94,9 +101,9 @@ impl Followers {
         true
     }
 
-    pub(crate) fn limit(&self, members: Set<Id>, leader: &LeaderView<'_>) -> Mark {
+    pub(crate) fn limit(&self, members: Set<Id>, leader: &LeaderView<'_>, io: &mut Io) -> Mark {
         match self {
-            Self::ByTargets(it) => it.limit(members, leader),
+            Self::ByTargets(it) => it.limit(members, leader, io),
             Self::ByCatchUps(it) => it.limit(members, leader),
         }
     }

@@ -1,57 +1,17 @@
 //! A set is *closed* for an inbox if no invisible step leads out of it. The sets of a box are always closed, so
 //! invisible steps need no boxes of their own.
 
+use super::effects::{Cause, Draft, Effect, Effects};
 use super::node_sets::{Member, NodeSets, Outcome};
-use crate::any_network::ids::{
-    InputId, LabelId, NodeSetId, NodeStateId, Number, OutboxId, TransitionId,
-};
+use crate::any_network::ids::{InputId, NodeSetId, NodeStateId, Number, OutboxId, TransitionId};
 use crate::any_network::sets::Inbox;
 use crate::any_network::stop::Stop;
-use crate::any_network::table::{Table, Transition};
+use crate::any_network::table::Table;
 use foldhash::HashMap;
 use highwater_engine::model::Class;
+use prefetch_index::prefetch_index;
 use smallvec::SmallVec;
 use std::collections::VecDeque;
-
-/// Inputs that all members of a set get.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub(super) enum Cause {
-    Message(InputId),
-    Timeouts,
-    /// The steps of a class, after this number of such requests.
-    Event {
-        class: u8,
-        requests: u16,
-    },
-}
-
-/// All that the checks and the bounds can see of a transition.
-#[derive(Clone, Copy, PartialEq, Eq, Hash)]
-pub(super) struct Look {
-    label: LabelId,
-    is_invisible: bool,
-    is_decision: bool,
-    /// The label does not tell a delivery from a timeout, which may have a bound. All panics have one label.
-    bounded_kind: Option<u8>,
-}
-
-impl Look {
-    #[inline]
-    pub(super) fn of(table: &Table<'_>, transition: Transition) -> Self {
-        let Transition { label, is_invisible, is_decision, kind, .. } = transition;
-        let is_bounded = !is_invisible && !table.budget.is_free(transition.class());
-        Self { label, is_invisible, is_decision, bounded_kind: is_bounded.then_some(kind) }
-    }
-}
-
-/// What a cause does to a set that none of its invisible steps leaves.
-#[derive(Default)]
-pub(super) struct Effect {
-    /// The untracked messages of these invisible steps.
-    sent: OutboxId,
-    /// A transition for each look.
-    pub examples: SmallVec<TransitionId, 2>,
-}
 
 /// In each key, the `bool` tells whether disks count as synced.
 #[derive(Default)]
@@ -59,7 +19,7 @@ pub(super) struct Closures {
     known: HashMap<(NodeSetId, Inbox, bool), Outcome>,
     /// The known closures of a set, each after the messages that it needs. Most other messages do nothing.
     shortcuts: HashMap<(NodeSetId, bool), Vec<(Inbox, NodeSetId)>>,
-    effects: HashMap<(NodeSetId, Cause, bool), Effect>,
+    effects: Effects,
     /// The inputs of each [`Cause::Event`].
     offers: HashMap<(NodeStateId, Cause), SmallVec<InputId, 4>>,
     places: Places,
@@ -75,6 +35,18 @@ pub(super) fn network(
     let inbox = if sets.summaries[set].is_up { inbox } else { Inbox::default() };
     let messages = table.inboxes.inputs(inbox).into_iter().map(Cause::Message);
     messages.chain([Cause::Timeouts]).collect()
+}
+
+/// Fetches the rows of the members after this one into the processor's cache.
+#[inline]
+pub(super) fn prefetch(table: &Table<'_>, members: &[Member], index: usize) {
+    if let Some(far) = members.get(index + 6) {
+        prefetch_index(&*table.rows, far.state.index());
+    }
+    if let Some(near) = members.get(index + 3) {
+        let tried = &table.rows[near.state].tried;
+        (0..tried.len()).step_by(8).for_each(|it| prefetch_index(tried, it));
+    }
 }
 
 impl Closures {
@@ -96,11 +68,11 @@ impl Closures {
         loop {
             let shortcuts = self.shortcuts.get(&(set, syncs)).into_iter().flatten();
             let usable = shortcuts.filter(|it| table.inboxes.includes(inbox, it.0));
-            if let Some(&(_, next)) = usable.max_by_key(|it| sets.members(it.1).len()) {
+            if let Some(&(_, next)) = usable.max_by_key(|it| sets.summaries[it.1].len) {
                 set = next;
                 continue;
             }
-            let untried = self.untried(set, &causes, syncs);
+            let untried = self.effects.on(set, syncs).untried(&causes);
             if self.add_effects((table, sets), set, &untried, syncs)? {
                 break;
             }
@@ -108,7 +80,7 @@ impl Closures {
             self.shortcuts.entry((set, syncs)).or_default().push(shortcut);
             set = shortcut.1;
         }
-        let each = causes.iter().map(|&cause| self.effects[&(set, cause, syncs)].sent);
+        let each = self.effects.on(set, syncs).of(&causes).map(|it| it.sent);
         let sent = each.fold(OutboxId::EMPTY, |all, it| sets.union(table, all, it));
         self.known.insert((first, inbox, syncs), Outcome { set, sent });
         Ok(Outcome { set, sent })
@@ -122,14 +94,9 @@ impl Closures {
         causes: &'c [Cause],
         syncs: bool,
     ) -> Result<impl Iterator<Item = &'c Effect> + use<'c>, Stop> {
-        let untried = self.untried(set, causes, syncs);
+        let untried = self.effects.on(set, syncs).untried(causes);
         assert!(self.add_effects((table, sets), set, &untried, syncs)?, "the set is closed");
-        let effects = &self.effects;
-        Ok(causes.iter().map(move |&cause| &effects[&(set, cause, syncs)]))
-    }
-
-    fn untried(&self, set: NodeSetId, causes: &[Cause], syncs: bool) -> Vec<Cause> {
-        causes.iter().copied().filter(|&it| !self.effects.contains_key(&(set, it, syncs))).collect()
+        Ok(self.effects.on(set, syncs).of(causes))
     }
 
     /// Replaces `steps` by the transitions of a state, each after the index of its cause.
@@ -148,11 +115,11 @@ impl Closures {
             let inputs = match cause {
                 Cause::Message(input) => {
                     let row = &table.rows[state].tried;
-                    while row.get(place).is_some_and(|it| it.0 < input) {
+                    while row.get(place).is_some_and(|it| it.input() < input) {
                         place += 1;
                     }
                     let choices = match row.get(place) {
-                        Some((known, choices)) if *known == input => choices.clone(),
+                        Some(known) if known.input() == input => known.choices(),
                         _ => table.step(state, input)?,
                     };
                     choices.iter().for_each(|it| steps.push((index, it)));
@@ -168,6 +135,9 @@ impl Closures {
                 steps.extend(table.step(state, input)?.iter().map(|it| (index, it)));
             }
         }
+        for (_, number) in &*steps {
+            prefetch_index(&*table.transitions, number.index());
+        }
         table.meter.spend(steps.len() as u64)
     }
 
@@ -182,39 +152,33 @@ impl Closures {
         if causes.is_empty() {
             return Ok(true);
         }
-        let members = sets.members(set).clone();
+        let members = sets.members(set);
         let mut effects: Vec<Draft> = causes.iter().map(|_| Draft::default()).collect();
         let mut steps = Vec::new();
         self.places.reset(&members);
-        for &member in members.iter() {
+        for (index, &member) in members.iter().enumerate() {
+            prefetch(table, &members, index);
             self.steps(table, member.state, causes, &mut steps)?;
             for &(cause, number) in &steps {
                 let transition = table.transitions[number];
-                let Draft { effect, looks, last_sent } = &mut effects[cause];
-                let look = Look::of(table, transition);
-                if !looks.contains(&look) {
-                    looks.push(look);
-                    effect.examples.push(number);
-                }
+                effects[cause].note_look(table, number);
                 if !transition.is_invisible || transition.is_idle() {
                     continue;
                 }
                 let (next, sent) = sets.after(table, member, transition, syncs);
-                if std::mem::replace(last_sent, sent) != sent {
-                    effect.sent = sets.union(table, effect.sent, sent);
-                }
+                effects[cause].note_sent((table, sets), sent);
                 let known = self.places.get(next.state).map(|it| members[it].sent);
                 if known.is_none_or(|it| sets.union(table, it, next.sent) != it) {
                     return Ok(false);
                 }
             }
         }
-        let all = causes.iter().zip(effects);
-        self.effects.extend(all.map(|(&cause, draft)| ((set, cause, syncs), draft.effect)));
+        self.effects.keep(set, syncs, causes, effects);
         Ok(true)
     }
 
     /// The closure of a set, after the messages that it needs. Only the `untried` ones of `all` causes lead out of it.
+    /// This also notes their effects on the closure, which saves a second pass.
     fn grow(
         &mut self,
         (table, sets): (&mut Table<'_>, &mut NodeSets),
@@ -222,7 +186,14 @@ impl Closures {
         [untried, all]: [&[Cause]; 2],
         syncs: bool,
     ) -> Result<(Inbox, NodeSetId), Stop> {
-        let mut members = sets.members(set).to_vec();
+        let mut members = sets.members(set);
+        let known = self.effects.on(set, syncs);
+        let draft = |&it| Draft::after(table, known.get(it).cloned().unwrap_or_default());
+        let mut effects: Vec<_> = all.iter().map(draft).collect();
+        let of_all: Vec<_> = (0..all.len()).collect();
+        let of_untried: Vec<_> = (0..all.len()).filter(|&it| untried.contains(&all[it])).collect();
+        // Each list of causes, with their indices in `effects`.
+        let (untried, all) = ((untried, &of_untried), (all, &of_all));
         self.places.reset(&members);
         let mut queue: VecDeque<_> = (0..members.len()).collect();
         // For each member in the queue, the causes that it waits for.
@@ -230,15 +201,19 @@ impl Closures {
         let mut needed = SmallVec::<InputId, 16>::new();
         let mut steps = Vec::new();
         while let Some(index) = queue.pop_front() {
-            let causes = waiting[index].take().expect("it is in the queue");
+            let (causes, indices) = waiting[index].take().expect("it is in the queue");
+            prefetch(table, &members, index);
             let member = members[index];
             self.steps(table, member.state, causes, &mut steps)?;
             for &(cause, number) in &steps {
                 let transition = table.transitions[number];
+                let effect = &mut effects[indices[cause]];
+                effect.note_look(table, number);
                 if !transition.is_invisible || transition.is_idle() {
                     continue;
                 }
-                let (next, _) = sets.after(table, member, transition, syncs);
+                let (next, sent) = sets.after(table, member, transition, syncs);
+                effect.note_sent((table, sets), sent);
                 let place = if let Some(place) = self.places.get(next.state) {
                     let sent = sets.union(table, members[place].sent, next.sent);
                     if std::mem::replace(&mut members[place].sent, sent) == sent {
@@ -261,18 +236,10 @@ impl Closures {
             }
             table.meter.node_states = members.len() as u64;
         }
-        Ok((table.inboxes.of(needed), sets.intern(table, members)))
+        let closure = sets.intern(table, members);
+        self.effects.keep(closure, syncs, all.0, effects);
+        Ok((table.inboxes.of(needed), closure))
     }
-}
-
-/// An effect while the members are visited.
-#[derive(Default)]
-struct Draft {
-    effect: Effect,
-    /// The look of each example.
-    looks: SmallVec<Look, 4>,
-    /// Most members send the same, which saves their union.
-    last_sent: OutboxId,
 }
 
 /// The index of each state in one list of members. It is faster than a hash table.

@@ -1,7 +1,8 @@
 //! An *exit* has all transitions of a closed set that the checks and the bounds cannot tell apart. It is one step of a
 //! box, and leads to the set of their targets.
 
-use super::closures::{Cause, Closures, Look, network};
+use super::closures::{Closures, network, prefetch};
+use super::effects::{Cause, Look};
 use super::node_sets::{NodeSets, Outcome};
 use crate::any_network::ids::{
     ExitId, InputId, Interned, List, NodeSetId, Number, OutboxId, TransitionId,
@@ -76,7 +77,7 @@ impl Exits {
             Inputs::Event(cause) => vec![cause],
         };
         table.meter.spend(causes.len() as u64)?;
-        let host_index = table.state(sets.members(set)[0].state).host_index;
+        let host_index = usize::from(sets.summaries[set].host_index);
         let mut exits = Vec::<(Look, Exit)>::new();
         for (effect, &cause) in closures.effects((table, sets), set, &causes, syncs)?.zip(&causes) {
             for &example in &effect.examples {
@@ -121,7 +122,9 @@ impl Exits {
         let mut targets = Vec::new();
         let mut sent = OutboxId::EMPTY;
         let mut steps = Vec::new();
-        for &member in sets.members(*set).clone().iter() {
+        let members = sets.members(*set);
+        for (index, &member) in members.iter().enumerate() {
+            prefetch(table, &members, index);
             closures.steps(table, member.state, causes, &mut steps)?;
             for &(_, number) in &steps {
                 let transition = table.transitions[number];

@@ -10,6 +10,7 @@
 //! |-|-|
 //! | [`node_sets`] | sets of one node's states |
 //! | [`closures`] | adds the states that invisible steps lead to |
+//! | [`effects`] | what each input does to a closed set |
 //! | [`exits`] | the steps of a set that the checks can see |
 //! | [`visited`] | the boxes so far |
 //! | [`search`] | takes each exit of each box |
@@ -18,6 +19,7 @@
 
 mod closures;
 mod confirm;
+mod effects;
 mod exits;
 mod node_sets;
 mod search;
@@ -30,6 +32,7 @@ pub(super) use tracking::Tracked;
 use super::audit;
 use super::budget::Budget;
 use super::coverage::Coverage;
+use super::monitors::Kept;
 use super::space::Space;
 use super::stop::Stop;
 use super::subject::Subject;
@@ -38,6 +41,20 @@ use crate::interface::step;
 use search::Suspect;
 
 const UNDECIDED: &str = "only the exact search can decide";
+
+/// How much the boxes keep of what they can make again. No verdict depends on it.
+#[derive(Clone, Copy)]
+pub(super) struct Memory {
+    /// The number of nodes.
+    pub hosts: usize,
+    pub monitors: Kept,
+}
+
+impl Memory {
+    /// A ghost is large, and one step makes it again. Verdicts are small, and a later box often needs them all.
+    pub(super) const USUAL: Self =
+        Self { hosts: 1 << 17, monitors: Kept { ghosts: 1 << 15, verdicts: 1 << 22 } };
+}
 
 /// Whether boxes can prove a rung. They check no property of the user, and offer no I/O errors at growing depths.
 pub(super) fn can_prove(subject: &dyn Subject, budget: &Budget) -> bool {
@@ -48,8 +65,11 @@ pub(super) fn can_prove(subject: &dyn Subject, budget: &Budget) -> bool {
 pub(super) fn prove(
     space: &mut Space<'_>,
     tracked: &mut Tracked,
+    memory: Memory,
 ) -> Result<(Boxes, Coverage), Stop> {
-    space.monitors.forgets_ghosts = true;
+    space.monitors.known.kept = Some(memory.monitors);
+    // The steps of a program are too slow to repeat.
+    space.table.hosts_kept = (!space.table.simulator.is_hosted).then_some(memory.hosts);
     let mut real = Coverage::NONE;
     loop {
         let mut boxes = Boxes::new(space, tracked.clone())?;

@@ -4,9 +4,8 @@ use super::tracking::{Parts, Tracked, Tracker};
 use crate::any_network::ids::{InputId, Interned, List, NodeSetId, NodeStateId, Number, OutboxId};
 use crate::any_network::table::{Table, Transition};
 use foldhash::HashMap;
-use std::rc::Rc;
 
-#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Default)]
 pub(super) struct Member {
     pub state: NodeStateId,
     /// The [tracked](super::tracking) messages that its node may have sent on the way to that state.
@@ -26,13 +25,14 @@ pub(super) struct Summary {
     /// The tracked messages of all members.
     pub sent: OutboxId,
     pub is_up: bool,
-    len: u32,
+    pub host_index: u8,
+    pub len: u32,
 }
 
 pub(super) struct NodeSets {
     pub tracker: Tracker,
-    /// The members of a set have one view and different states, in ascending order.
-    all: Interned<Rc<[Member]>>,
+    /// The members of a set have one view and different states, in ascending order. They are [packed](pack).
+    all: Interned<Box<[u8]>>,
     pub summaries: List<NodeSetId, Summary>,
     unions: HashMap<(OutboxId, OutboxId), OutboxId>,
     inclusions: HashMap<(NodeSetId, NodeSetId), bool>,
@@ -53,8 +53,8 @@ impl NodeSets {
         }
     }
 
-    pub(super) fn members(&self, set: NodeSetId) -> &Rc<[Member]> {
-        &self.all[set.index()]
+    pub(super) fn members(&self, set: NodeSetId) -> Vec<Member> {
+        unpack(&self.all[set.index()], self.summaries[set].len)
     }
 
     /// The set of some members, at least one. Those with the same state become one, with the messages of all.
@@ -67,14 +67,16 @@ impl NodeSets {
             }
             is_same
         });
-        if let Some(known) = self.all.get_index_of(&members[..]) {
+        let packed = pack(&members);
+        if let Some(known) = self.all.get_index_of(&packed[..]) {
             return NodeSetId::new(known);
         }
         let outboxes: Interned<_> = members.iter().map(|it| it.sent).collect();
         let sent = outboxes.into_iter().fold(OutboxId::EMPTY, |all, it| self.union(table, all, it));
         let is_up = table.view(members[0].state).is_up;
-        self.summaries.push(Summary { sent, is_up, len: members.len() as u32 });
-        NodeSetId::new(self.all.insert_full(members.into()).0)
+        let host_index = table.state(members[0].state).host_index as u8;
+        self.summaries.push(Summary { sent, is_up, host_index, len: members.len() as u32 });
+        NodeSetId::new(self.all.insert_full(packed[..].into()).0)
     }
 
     /// The messages of two outboxes.
@@ -132,7 +134,7 @@ impl NodeSets {
         if let Some(&known) = self.inclusions.get(&(all, some)) {
             return known;
         }
-        let [more, less] = [all, some].map(|it| self.members(it).clone());
+        let [more, less] = [all, some].map(|it| self.members(it));
         let mut more = more.iter();
         let includes = less.iter().all(|own| {
             let found = more.find(|it| it.state >= own.state).filter(|it| it.state == own.state);
@@ -153,7 +155,7 @@ impl NodeSets {
             return known;
         }
         let message = table.inboxes.of([input]);
-        let mut members = self.members(set).to_vec();
+        let mut members = self.members(set);
         members.retain(|it| table.inboxes.includes(table.outboxes[it.sent][receiver], message));
         let senders = self.intern(table, members);
         self.senders.insert((set, receiver, input), senders);
@@ -175,7 +177,7 @@ impl NodeSets {
     /// The same set after its node has lost entries, which outdates its messages to the controller.
     pub(super) fn outdated(&mut self, table: &mut Table<'_>, set: NodeSetId) -> NodeSetId {
         let controller = table.simulator.nodes;
-        let mut members = self.members(set).to_vec();
+        let mut members = self.members(set);
         for member in &mut members {
             let mut outbox = table.outboxes[member.sent];
             outbox[controller] = table.outdated(outbox[controller], table.view(member.state).node);
@@ -183,4 +185,36 @@ impl NodeSets {
         }
         self.intern(table, members)
     }
+}
+
+/// Sorted members in about 2 bytes each: the distance from the last state, and the messages if they differ from the last.
+fn pack(members: &[Member]) -> Vec<u8> {
+    let mut bytes = Vec::with_capacity(3 * members.len());
+    let mut write = |number: usize| {
+        leb128::write::unsigned(&mut bytes, number as u64).expect("a vector takes any bytes");
+    };
+    let mut last = Member::default();
+    for &member in members {
+        let differs = member.sent != last.sent;
+        write((member.state.index() - last.state.index()) << 1 | usize::from(differs));
+        if differs {
+            write(member.sent.index());
+        }
+        last = member;
+    }
+    bytes
+}
+
+fn unpack(mut bytes: &[u8], len: u32) -> Vec<Member> {
+    let mut read = || leb128::read::unsigned(&mut bytes).expect("a number is complete") as usize;
+    let mut last = Member::default();
+    let next = |_| {
+        let head = read();
+        last.state = NodeStateId::new(last.state.index() + (head >> 1));
+        if head & 1 == 1 {
+            last.sent = OutboxId::new(read());
+        }
+        last
+    };
+    (0..len).map(next).collect()
 }

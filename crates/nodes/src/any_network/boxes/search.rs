@@ -1,6 +1,7 @@
 //! Takes each exit of each box, until one raises an alarm.
 
-use super::closures::{Cause, Closures};
+use super::closures::Closures;
+use super::effects::Cause;
 use super::exits::{Exit, Exits, Inputs};
 use super::node_sets::{Member, NodeSets, Outcome};
 use super::tracking::Tracked;
@@ -57,13 +58,13 @@ impl Boxes {
         // The checks must run again, to suggest what they cover.
         space.monitors.forget_verdicts();
         loop {
-            space.monitors.coverage = Coverage::NONE;
+            space.monitors.checker.coverage = Coverage::NONE;
             let state = match space.start(boxes.starts as usize)? {
                 Next::Nothing => return Ok(boxes),
                 Next::Violation => return Err(Stop::Violation(boxes.starts as usize, Vec::new())),
                 Next::State(state) => state,
             };
-            let coverage = std::mem::take(&mut space.monitors.coverage);
+            let coverage = std::mem::take(&mut space.monitors.checker.coverage);
             let syncs = space.syncs(&state.used);
             let table = &mut space.table;
             table.meter.spend(Meter::REAL_STEP)?;
@@ -99,7 +100,7 @@ impl Boxes {
                 continue;
             }
             let current = self.visited.get(from);
-            if space.monitors.all[current.monitor].missing.is_some() {
+            if space.monitors.known.all[current.monitor].missing.is_some() {
                 return Ok(Some(Suspect { from, exit: None }));
             }
             space.table.meter.level = spent(&current.used);
@@ -158,7 +159,7 @@ impl Boxes {
             return Ok(false);
         }
         let verdict = space.monitors.step(&mut space.table, current.monitor, example)?;
-        let coverage = std::mem::take(&mut space.monitors.coverage);
+        let coverage = std::mem::take(&mut space.monitors.checker.coverage);
         let Verdict::Passed { monitor, has_lost } = verdict else {
             return Ok(matches!(verdict, Verdict::Refused));
         };

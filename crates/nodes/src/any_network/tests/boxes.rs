@@ -1,7 +1,8 @@
 //! Compares the boxes with the exact search, on random protocols and on states that no run reaches.
 
-use super::super::boxes::{self, Tracked};
+use super::super::boxes::{self, Memory, Tracked};
 use super::super::coverage::Coverage;
+use super::super::monitors::Kept;
 use super::super::proof::Proof;
 use super::super::race::Lessons;
 use super::super::search::Search;
@@ -21,17 +22,26 @@ use std::sync::Mutex;
 /// Runs the boxes alone, and then `then` on their table.
 fn boxed<N: Node, T>(
     model: &Nodes<N>,
+    task: (&str, Selection),
+    tracked: Tracked,
+    then: impl FnOnce(&mut Search<'_>, &boxes::Boxes, Coverage) -> Result<T, Stop>,
+) -> Result<T, Stop> {
+    boxed_with(model, task, (tracked, Memory::USUAL), then)
+}
+
+fn boxed_with<N: Node, T>(
+    model: &Nodes<N>,
     (bounds, selection): (&str, Selection),
-    mut tracked: Tracked,
+    (mut tracked, memory): (Tracked, Memory),
     then: impl FnOnce(&mut Search<'_>, &boxes::Boxes, Coverage) -> Result<T, Stop>,
 ) -> Result<T, Stop> {
     let budget = configuration(model, model).classes.budget(bounds).unwrap();
-    let mut subject = model.subject(selection);
+    let subject = model.subject(selection);
     if !boxes::can_prove(&*subject, &budget) {
         return Err(Stop::Limit(""));
     }
-    let mut search = Search::new(model.spec(), &mut *subject, &budget, &within_states)?;
-    let (boxes, coverage) = boxes::prove(&mut search.space, &mut tracked)?;
+    let mut search = Search::new(model.spec(), subject, &budget, &within_states)?;
+    let (boxes, coverage) = boxes::prove(&mut search.space, &mut tracked, memory)?;
     then(&mut search, &boxes, coverage)
 }
 
@@ -112,6 +122,32 @@ fn boxes_have_each_exact_state_and_the_same_verdict() {
     let violations = *lock(&violations);
     println!("both stages find {violations} violations");
     assert!(violations > 0);
+}
+
+#[test]
+fn forgetting_changes_no_box() {
+    let forgotten = Mutex::new(0);
+    for_protocols(sized(40, 1000), |seed, model, bounds| {
+        let turns = model.setup.controller.map_or("epoch", |_| "decision");
+        let bounds = &format!("{bounds},{turns}=2").replace("io_error", "crash");
+        let mut holding = built_in(&model);
+        holding.retain(|&it| searched(&model, bounds, Selection::only(it), |_| Ok(())).is_ok());
+        let tiny = Memory { hosts: 1, monitors: Kept { ghosts: 1, verdicts: 1 } };
+        let [whole, tiny] = [Memory::USUAL, tiny].map(|memory| {
+            let task = (&**bounds, Selection::of(&holding));
+            let ended =
+                boxed_with(&model, task, (Tracked::default(), memory), |it, boxes, coverage| {
+                    let table = &it.space.table;
+                    *lock(&forgotten) += table.forgotten_hosts();
+                    let count = table.meter.states;
+                    Ok((count, coverage, states_outside(it, boxes)?))
+                });
+            ended.map_err(|stop| format!("{stop:?}"))
+        });
+        assert_eq!(whole, tiny, "seed {seed}, {bounds}");
+        whole.is_ok()
+    });
+    assert!(*lock(&forgotten) > 0);
 }
 
 declare_model! {

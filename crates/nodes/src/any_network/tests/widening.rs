@@ -42,18 +42,24 @@ impl Node for Burning {
     }
 }
 
-fn explored(length: u8, fixed: Fixed) -> Ladder<Nodes<Burning>> {
+fn explored(length: u8, bounds: &str, fixed: Fixed) -> Ladder<Nodes<Burning>> {
     let model = Nodes::<Burning>::new(1, Fuse { length });
     let mut task = Task::new(model.usual());
-    task.operations = Some("timeout=1");
+    task.operations = Some(bounds);
     task.fixed = fixed;
     prove(&model, &task).unwrap()
 }
 
 #[test]
 fn a_violation_keeps_the_given_configuration_if_it_can() {
-    for (given, saved, cluster) in [(2, 2, "1 node"), (3, 1, "1 node, length 1")] {
-        let ladder = explored(given, Fixed::NONE);
+    for (given, bounds, saved, cluster) in [
+        (2, "timeout=1", 2, "1 node"),
+        // The given model needs more steps.
+        (5, "timeout=3", 5, "1 node"),
+        (5, "timeout", 5, "1 node"),
+        (3, "timeout=1", 1, "1 node, length 1"),
+    ] {
+        let ladder = explored(given, bounds, Fixed::NONE);
         assert_eq!(ladder.counterexample.unwrap().scenario.model.config().length, saved);
         assert_eq!(ladder.rungs[0].cluster, cluster);
     }
@@ -61,5 +67,7 @@ fn a_violation_keeps_the_given_configuration_if_it_can() {
 
 #[test]
 fn a_given_option_is_not_overwritten() {
-    assert!(explored(3, Fixed::new([("length", "3".into())])).counterexample.is_none());
+    assert!(
+        explored(3, "timeout=1", Fixed::new([("length", "3".into())])).counterexample.is_none()
+    );
 }

@@ -1,34 +1,36 @@
 //! The states of single nodes, and their steps. Each step runs once, apart from all other nodes, and is then looked up.
 
+mod hosts;
+
 use super::budget::Budget;
 use super::collisions::{self, Collisions, Identity};
 use super::ids::{
-    Choices, InputId, Interner, LabelId, List, NodeStateId, OutboxId, TransitionId, ViewId,
+    Choices, InputId, Interner, LabelId, List, NodeStateId, OutboxId, TransitionId, Tried, ViewId,
 };
+use super::isolated;
+use super::recent::Recent;
 use super::sets::{Inbox, Inboxes, Outbox, PerHost};
 use super::stop::{ENDLESS, Meter, Stop};
-use super::view::{Label, OfEpochs, View};
-use crate::checks::late_effects::{self, LateEffect};
+use super::view::{Label, View};
 use crate::claims::{Claims, Spec};
 use crate::interface::faults::Attribute;
 use crate::interface::step::{self, OUTCOMES_MAX};
 use crate::world::clients::Clients;
 use crate::world::setup::Setup;
-use crate::world::{Effects, Host, Local, SUCCESSES_MAX, Shared, Simulator, World};
-use crate::{Fault, Id, Limit, Request, Step};
+use crate::world::{Effects, Host, SUCCESSES_MAX, Simulator, World};
+use crate::{Fault, Id, Limit, Step};
 use foldhash::HashMap;
-use highwater_base::panics::caught;
 use highwater_engine::model::{Class, Kind, Operation, Outcome};
 use highwater_engine::watch::watched;
 use highwater_invariants::Stamped;
+use hosts::Recipe;
 use smallvec::SmallVec;
 
 /// After so many new states or messages in a row, each without a bounded step, they count as endless.
 pub(super) const DEPTH_MAX: u32 = 1000;
 
-/// A state of one node, with its disk and its timers.
+/// A state of one node. [`Table::host`] has the node itself.
 pub(super) struct NodeState {
-    pub host: Stamped<Host>,
     pub host_index: usize,
     pub view: ViewId,
     pub origin: Origin,
@@ -36,16 +38,18 @@ pub(super) struct NodeState {
     first_of_hash: NodeStateId,
     /// The digest of its `Debug` text.
     text: u64,
+    /// `None` if its node is always kept.
+    recipe: Option<Recipe>,
     /// The most writes and syncs of one of its steps.
     pub disk_operations: usize,
 }
 
-/// The steps of a state. They are looked up all the time, so they are kept apart from its large [`NodeState`].
+/// The steps of a state. They are looked up all the time, so they are kept apart from its [`NodeState`].
 pub(super) struct Row {
     /// The inputs in which its timers fire.
     pub timeouts: SmallVec<InputId, 4>,
     /// The inputs that it has got, in ascending order, each with its transitions.
-    pub tried: Vec<(InputId, Choices)>,
+    pub tried: Vec<Tried>,
 }
 
 /// The transition that has first led to a state or a message, and the number of unbounded ones in a row up to there.
@@ -105,6 +109,9 @@ pub(super) struct Table<'m> {
     pub sees_every_step: bool,
     pub states: List<NodeStateId, NodeState>,
     pub rows: List<NodeStateId, Row>,
+    hosts: Recent<NodeStateId, Box<Stamped<Host>>>,
+    /// If this is `Some`, only about so many nodes are kept of those that can be made again.
+    pub hosts_kept: Option<usize>,
     /// The states by their hashes, views, and identities as collisions.
     numbers: HashMap<(u128, ViewId, u128), NodeStateId>,
     pub collisions: Collisions,
@@ -153,6 +160,8 @@ impl<'m> Table<'m> {
             sees_every_step,
             states: List::default(),
             rows: List::default(),
+            hosts: Recent::default(),
+            hosts_kept: None,
             numbers: HashMap::default(),
             views: Interner::default(),
             inputs: PerHost::default(),
@@ -173,6 +182,13 @@ impl<'m> Table<'m> {
 
     pub(super) const fn spec(&self) -> Spec<'m> {
         Spec { simulator: self.simulator, claims: self.claims }
+    }
+
+    fn unlimited_spec(&self) -> Spec<'_> {
+        Spec {
+            simulator: Simulator { setup: &self.unlimited, ..self.simulator },
+            claims: self.claims,
+        }
     }
 
     pub(super) fn state(&self, state: NodeStateId) -> &NodeState {
@@ -244,8 +260,7 @@ impl<'m> Table<'m> {
 
     /// The number of another table's state.
     pub(super) fn import(&mut self, source: &Table<'_>, state: NodeStateId) -> NodeStateId {
-        let NodeState { host, host_index, .. } = source.state(state);
-        self.world.hosts[*host_index].clone_from(host);
+        self.world.hosts[source.state(state).host_index].clone_from(source.host(state));
         self.intern(source.view(state).clone(), Origin::default())
     }
 
@@ -261,10 +276,11 @@ impl<'m> Table<'m> {
         let mut number = first_of_hash;
         // The hash of a program's node is that of its text.
         let text = if self.simulator.is_hosted { 0 } else { collisions::text_digest(host) };
-        if let Some(known) = self.states.get(number).filter(|it| it.text != text)
-            && let Some(own) = self.collisions.split((number, &known.host), (host, text))
-        {
-            number = *self.numbers.entry((hash, view, own)).or_insert(new);
+        if self.states.get(number).is_some_and(|it| it.text != text) {
+            let known = self.host(number).clone();
+            if let Some(own) = self.collisions.split((number, &known), (host, text)) {
+                number = *self.numbers.entry((hash, view, own)).or_insert(new);
+            }
         }
         if number == new {
             let host = host.clone();
@@ -278,13 +294,14 @@ impl<'m> Table<'m> {
             let timeouts = timeouts.collect();
             self.synced.push((host.process.unsynced() == 0).then_some(new));
             self.rows.push(Row { timeouts, tried: Vec::new() });
+            self.hosts.push(Some(Box::new(host)));
             self.states.push(NodeState {
-                host,
                 host_index,
                 view,
                 origin,
                 first_of_hash,
                 text,
+                recipe: None,
                 disk_operations: 0,
             });
         }
@@ -295,7 +312,11 @@ impl<'m> Table<'m> {
     #[inline]
     pub(super) fn synced(&mut self, state: NodeStateId) -> NodeStateId {
         self.synced[state].unwrap_or_else(|| {
+            let new = self.states.next_id();
             let synced = self.sync(state, None);
+            if synced == new {
+                self.release(synced, Recipe::Sync(state));
+            }
             *self.synced[state].insert(synced)
         })
     }
@@ -326,15 +347,11 @@ impl<'m> Table<'m> {
 
     /// Puts a node into [`Table::world`]. `collision` replaces its state by one with the same identity.
     fn load(&mut self, state: NodeStateId, collision: Option<&Stamped<Host>>) {
-        let &View { node, is_up, counters: (failing, nonce), .. } = self.view(state);
-        let NodeState { host, host_index, .. } = &self.states[state];
-        self.world.hosts[*host_index].clone_from(collision.unwrap_or(host));
-        self.world
-            .shared
-            .clone_from(&Shared::isolated(node, Local { clock: None, failing, nonce }));
-        if !is_up {
-            self.world.shared.down.insert(node);
-        }
+        // This makes a forgotten node again, so that only its field is borrowed below.
+        self.host(state);
+        let own = self.hosts.get(state).expect("it has just been used");
+        let view = &self.views[self.states[state].view];
+        isolated::load(&mut self.world, view, collision.unwrap_or(own));
     }
 
     /// The inputs of a class that a node can get after this number of such requests.
@@ -370,15 +387,15 @@ impl<'m> Table<'m> {
     #[inline]
     pub(super) fn step(&mut self, state: NodeStateId, input: InputId) -> Result<Choices, Stop> {
         let row = &self.rows[state].tried;
-        match row.binary_search_by_key(&input, |it| it.0) {
-            Ok(index) => Ok(row[index].1.clone()),
+        match row.binary_search_by_key(&input, |it| it.input()) {
+            Ok(index) => Ok(row[index].choices()),
             Err(_) => self.add_step(state, input),
         }
     }
 
     /// The transitions of a state that are known so far.
     pub(crate) fn transitions_of(&self, state: NodeStateId) -> Vec<TransitionId> {
-        self.rows[state].tried.iter().flat_map(|it| it.1.iter()).collect()
+        self.rows[state].tried.iter().flat_map(|it| it.choices().iter()).collect()
     }
 
     #[inline(never)]
@@ -387,9 +404,14 @@ impl<'m> Table<'m> {
         let mut tried = 0;
         let mut choices = 1;
         while tried < choices
+            && let new = self.states.next_id()
             && let Some((transition, outcomes)) = self.run((state, None), input, tried as u8)?
         {
+            let recipe = Recipe::Step(self.transitions.next_id());
             self.transitions.push(transition);
+            if transition.to == new {
+                self.release(new, recipe);
+            }
             tried += 1;
             choices = choices.max(outcomes).min(OUTCOMES_MAX);
             let NodeState { origin, host_index, .. } = *self.state(transition.to);
@@ -399,7 +421,11 @@ impl<'m> Table<'m> {
         }
         let row = &mut self.rows[state].tried;
         let all = Choices::new(first, self.transitions.next_id());
-        row.insert(row.partition_point(|it| it.0 < input), (input, all.clone()));
+        // Rows are many and short, so doubling would waste much.
+        if row.len() == row.capacity() {
+            row.reserve_exact(4 + row.len() / 4);
+        }
+        row.insert(row.partition_point(|it| it.input() < input), Tried::new(input, &all)?);
         Ok(all)
     }
 
@@ -420,7 +446,10 @@ impl<'m> Table<'m> {
         let Input { ref step, is_outdated, .. } = self.inputs[host_index][input];
         let step = with_choice(step, choice);
         let mut effects = Effects { given_answers: Some(Vec::new()), ..Effects::default() };
-        let applied = self.apply(&step, view_before, &mut effects);
+        let simulator = Simulator { setup: &self.unlimited, ..self.simulator };
+        let spec = Spec { simulator, claims: self.claims };
+        let before = &self.views[view_before];
+        let applied = isolated::apply(spec, &mut self.world, (before, &step), &mut effects);
         let class = step::class_of(step.kind());
         let outcomes = effects.outcomes;
         let mut transition = Transition {
@@ -467,55 +496,6 @@ impl<'m> Table<'m> {
         transition.is_invisible = is_free && !is_seen && !transition.is_decision;
         transition.label = self.labels.intern(label);
         Ok(Some((transition, outcomes)))
-    }
-
-    /// Applies a step to the loaded node, and returns what the checks see; or the words of a panic.
-    fn apply(
-        &mut self,
-        step: &Step,
-        before: ViewId,
-        effects: &mut Effects,
-    ) -> Result<(Outcome, View, OfEpochs), String> {
-        let before = &self.views[before];
-        let simulator = Simulator { setup: &self.unlimited, ..self.simulator };
-        let world = &mut self.world;
-        match step.request() {
-            Some((Request::Write(_), _)) => world.shared.clients.writes = 0,
-            Some((Request::Read(_), _)) => world.shared.clients.reads = 0,
-            None => provide_message(world, step),
-        }
-        let node = step.node().expect("an input has a node");
-        let spec = Spec { simulator, claims: self.claims };
-        with_watchdog(step, || {
-            caught(|| {
-                world.note_epochs(spec, step, effects);
-                effects.fence = late_effects::fence(spec, node, before.leader_epoch().unwrap_or(0));
-                let outcome = world.apply(simulator, step, effects, None);
-                let late_effect = LateEffect::of(spec, world, effects);
-                let sighting = spec.claims.fencing.and_then(|_| {
-                    let is_stale = before.gets_stale_leader_epoch(simulator, step);
-                    world.sighting(spec, (step, effects), is_stale)
-                });
-                (
-                    outcome,
-                    View::of(simulator, world, node),
-                    OfEpochs { sighting: sighting.unwrap_or_default(), late_effect },
-                )
-            })
-        })
-    }
-}
-
-/// Runs a step's code. If that never ends, the watchdog names the step.
-pub(super) fn with_watchdog<T>(step: &Step, code: impl FnOnce() -> T) -> T {
-    let shown = step.clone();
-    watched(move || format!("the step `{}`", shown.in_words()), code)
-}
-
-/// Puts the message of a step in flight, if it has one.
-pub(super) fn provide_message(world: &mut World, step: &Step) {
-    if let Some((from, to, message)) = step.clone().message_mut() {
-        world.shared.wire.send(from, to, message.clone());
     }
 }
 
