@@ -90,3 +90,47 @@ def test_a_wait_does_not_end_by_moving_the_load(stall: Run) -> None:
     text = stall(POSTPONING, "steady-writes")
     assert "waits at node-3" in text
     assert "ends by itself" not in text
+
+
+# The second crash ends all service. Each case remembers that in its own way.
+TIRING = """
+from highwater import *
+FINE = object()
+class Plain: pass
+AWAKE = Plain()
+class Replica(Node):
+    def start(self, disk):
+        self.save((disk or 0) + 1)
+        self.sync()
+        self.set_timer("tick", 1)
+        {start}
+    def tick(self): self.set_timer("tick", 1)
+    def write(self, value):
+        if {serves}: self.acknowledge(value)
+serve(Replica, "it", nodes=1, claims=["without-reads"], faults="crash")
+"""
+
+
+@pytest.mark.parametrize(
+    ("start", "serves", "is_rebuilt"),
+    [
+        ("self.starts = disk or 0", "self.starts < 2", True),
+        # A rebuilt node never serves, so it stalls without any crash.
+        ("self.mood = AWAKE if (disk or 0) < 2 else Plain()", "self.mood is AWAKE", True),
+        # A rebuilt node always serves.
+        ("self.mood = Plain() if (disk or 0) < 2 else AWAKE", "self.mood is not AWAKE", True),
+        # No node can be rebuilt.
+        ("self.starts, self.token = disk or 0, FINE", "self.starts < 2", False),
+    ],
+)
+def test_a_stall_shrinks_to_a_run_of_live_nodes(
+    highwater: Run, tmp_path: Path, start: str, serves: str, is_rebuilt: bool
+) -> None:
+    (tmp_path / "nodes.py").write_text(TIRING.format(start=start, serves=serves))
+    text = highwater(1, "search --invariant recovery --show-coverage", "nodes.py")
+    (finding,) = tmp_path.glob("findings/*.json")
+    steps = [it["op"] for it in json.loads(finding.read_text())["operations"]]
+    assert steps == ["crash", "restart", "crash"]
+    assert "VIOLATED recovery" in highwater(0, f"replay {finding}", "nodes.py")
+    rebuilt = int(re.findall(r"(\d+) +\d+ %  steps of rebuilt nodes", text)[0])
+    assert (rebuilt > 2) == is_rebuilt

@@ -6,6 +6,9 @@ use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
+/// If it is set, a program may report what the states of its nodes hide.
+pub(crate) const HIDDEN_VARIABLE: &str = "HIGHWATER_HIDDEN";
+
 /// The commands that work on a model. `play` has a `--kafka` of its own.
 const COMMANDS: [&str; 11] = [
     "search", "explore", "live", "replay", "shrink", "ui", "ablate", "list", "report", "nightly",
@@ -88,7 +91,7 @@ impl Source {
                 command.env("HIGHWATER_SCRATCH", scratch);
                 // Earlier releases refuse a hello with `notes` or `reports_hidden`, and programs may refuse a request with
                 // a new field.
-                command.env("HIGHWATER_NOTES", "1").env("HIGHWATER_HIDDEN", "1");
+                command.env("HIGHWATER_NOTES", "1").env(HIDDEN_VARIABLE, "1");
                 Ok(command)
             }
         }

@@ -38,6 +38,11 @@ impl Cache {
         shard.young.get(&key).or_else(|| shard.old.get(&key)).cloned()
     }
 
+    /// The number of answers that [`Cache::get`] has had.
+    pub(crate) fn hits(&self) -> u64 {
+        self.0.iter().map(|it| lock(it).hits).sum()
+    }
+
     pub(crate) fn insert(&self, key: u128, reply: &Arc<Reply>) {
         lock(&self.0[key as usize % SHARDS]).insert(key, reply);
     }

@@ -1,6 +1,6 @@
 //! One process of the program: its pipes, and its limits of time and memory.
 
-use crate::arguments::Source;
+use crate::arguments::{HIDDEN_VARIABLE, Source};
 use crate::experiment::Experiment;
 use crate::failure::excerpt;
 use crate::hello::PROTOCOL;
@@ -56,13 +56,17 @@ struct Watched {
 }
 
 impl Child {
-    /// Starts a process, and reads its answer to `hello`.
-    pub(crate) fn start(source: &Source) -> Result<Self, String> {
+    /// Starts a process, and reads its answer to `hello`. One that only [rebuilds](crate::program::Program::is_rebuilding)
+    /// nodes is not asked for what their states hide, which is slow to find.
+    pub(crate) fn start(source: &Source, only_rebuilds: bool) -> Result<Self, String> {
         // Nodes that use real files sync them thousands of times a second.
         let scratch = tempfile::TempDir::with_prefix_in("highwater-", "/dev/shm")
             .or_else(|_| tempfile::TempDir::with_prefix("highwater-"))
             .map_err(|why| format!("cannot make a temporary folder: {why}"))?;
         let mut command = source.command(scratch.path())?;
+        if only_rebuilds {
+            command.env_remove(HIDDEN_VARIABLE);
+        }
         command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
         let mut group = Group::start(&mut command, Some(scratch.path()))
             .map_err(|why| format!("cannot start {}: {why}", command.get_program().display()))?;

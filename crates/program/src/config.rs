@@ -3,6 +3,7 @@
 use crate::hello::{self, Setting};
 use crate::json::Opaque;
 use crate::program::{Question, program};
+use crate::requests::Cause;
 use highwater_base::text::lasting;
 use highwater_engine::machine::Declared;
 use highwater_engine::model::{KNOWN_BUGS, Parameter, Rule, Scope};
@@ -146,6 +147,7 @@ pub(crate) fn check(option: &Setting, value: &Json) -> Result<(), String> {
         step,
         has_instance: false,
         before: None,
+        cause: Cause::Other,
         flaw: &|_| None,
     });
     [&reply.error, &reply.failed, &reply.limit]

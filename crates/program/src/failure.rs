@@ -29,10 +29,18 @@ pub(crate) fn cut_off(exit: Exit, why: &str) {
     stop::fail(why);
 }
 
+/// Leaves a run of [rebuilt](crate::program::Program::is_rebuilding) nodes. Elsewhere it returns.
+pub(crate) fn give_up_rebuilding() {
+    if program().is_rebuilding() {
+        stop::give_up();
+    }
+}
+
 /// Ends this process if an error says that earlier answers are wrong, and so are their violations.
 pub(crate) fn end_if_retracted(answer: &str) {
     let answer: Value = answer.parse().unwrap_or_default();
     if answer["retracts"] == true {
+        give_up_rebuilding();
         night::forget();
         end(Exit::BadInput, answer["error"].as_str().unwrap_or("the program retracts its answers"));
     }
@@ -101,13 +109,16 @@ pub(crate) fn require_same(step: &str, first: &str, second: &str, ignored: &[&st
         fail(Exit::BadInput, why);
     }
     // As texts, because the order of keys matters.
+    let is_ignored = |name: &String| ignored.contains(&name.as_str());
+    let has_ignored = one.keys().chain(other.keys()).any(is_ignored);
     let [one, other] = [one, other].map(|mut fields| {
-        fields.retain(|name, _| !ignored.contains(&name.as_str()));
+        fields.retain(|name, _| !is_ignored(name));
         Value::Object(fields).to_string()
     });
-    if one == other && !ignored.is_empty() {
+    if has_ignored && one == other {
         return;
     }
+    give_up_rebuilding();
     let why =
         difference(step, first, second, "the program is not deterministic, so no result holds");
     let causes = program().hello.nondeterminism.map_or(USUAL_CAUSES, |it| it.0);

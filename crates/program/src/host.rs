@@ -4,6 +4,7 @@ use crate::child::{Child, Silence};
 use crate::failure::{end_if_retracted, fail, require_same};
 use crate::program::{Link, Question, program};
 use crate::reply::Reply;
+use crate::requests::Cause;
 use highwater_cli::lab::Exit;
 use std::collections::VecDeque;
 use std::fmt::Write;
@@ -29,7 +30,8 @@ impl Host {
     }
 
     pub(crate) fn ask(&mut self, question: Question<'_>) -> Result<Reply, Silence> {
-        let Question { key, step, has_instance, before, flaw } = question;
+        let Question { key, step, has_instance, before, cause, flaw } = question;
+        program().requests.count(cause);
         let mut lines = String::with_capacity(512);
         if has_instance {
             let instance = self.instance_after(before)?;
@@ -87,6 +89,7 @@ impl Host {
             }
             self.child.send(&lines);
             for (link, line) in sent.into_iter().zip(lines.lines()) {
+                program().requests.count(Cause::Restoring);
                 self.child.receive()?;
                 require_same(line, &link.reply.line, &self.child.line, program().shown_fields());
                 link.reply.is_confirmed.store(true, Relaxed);

@@ -19,6 +19,7 @@ mod night;
 mod node;
 mod program;
 mod reply;
+mod requests;
 mod variants;
 
 pub use arguments::lab;
@@ -28,6 +29,7 @@ use highwater_base::text::{call_program_privately, printable};
 use highwater_cli::lab::{Exit, Registration};
 use highwater_engine::model::{Model, with_rule};
 use program::Program;
+use std::io::Write;
 use std::process::ExitCode;
 
 /// Runs the command line of this process, if it has `--program` or `--kafka` in place of `--model`.
@@ -50,9 +52,14 @@ fn run(Invocation { source, arguments }: Invocation) -> Result<ExitCode, String>
         .iter()
         .filter(|it| it.is_workaround())
         .fold(model.clone(), |it, rule| with_rule(&it, rule.name()).unwrap_or(it));
+    let has = |option: &str| arguments.iter().any(|it| it == option);
+    let shows_requests = has("--show-coverage") && !has("--json");
     let exit = lab()
         .register(Registration { strict, ..Registration::new(model) }.with_liveness())
         .main_with(arguments);
+    if shows_requests && exit != Exit::BadInput.into() {
+        let _ = write!(std::io::stdout(), "{}", program.requests_in_words());
+    }
     let notes = program.notes();
     program.stop();
     failure::report_first(exit);

@@ -7,6 +7,7 @@ use crate::json::Text;
 use crate::node::{Disk, Remote};
 use crate::program::{Question, program};
 use crate::reply::feature;
+use crate::requests::Cause;
 use highwater_base::panics::caught;
 use highwater_base::text::lasting;
 use highwater_engine::model::{Checked, Model};
@@ -62,6 +63,7 @@ pub(crate) fn of(hello: &Hello) -> Result<Nodes<Remote>, String> {
         [Some(&hello.replica), hello.controller.as_ref()].map(|it| it.map_or_default(role));
     (hosted.reports_state, hosted.seeds) = (program().form != Form::Instance, hello.seeds);
     hosted.can_report_state = hello.reports_state;
+    hosted.can_rebuild = program().can_rebuild();
     hosted.is_zero_ambiguous = hello.omits_zero_epoch;
     hosted.draws.clone_from(&hello.draws);
     hosted.lengths = hello.steps.map(|[min, max]| min..=max);
@@ -261,6 +263,7 @@ fn damaged(step: &str) -> Vec<Disk> {
         step: &step,
         has_instance: false,
         before: None,
+        cause: Cause::Other,
         flaw: &|_| None,
     };
     program().step(question, |_| {}).disks.iter().map(|it| Disk([Some(it.clone()), None])).collect()

@@ -4,8 +4,9 @@ use crate::config::Config;
 use crate::form::Form;
 use crate::hello::Claim;
 use crate::json::{Name, NodeNumber, Opaque, Shown};
-use crate::program::{Link, Program, Question, program};
+use crate::program::{Link, Question, program};
 use crate::reply::{Effect, Message, Reply, Sent, View, values};
+use crate::requests::Cause;
 use crate::variants::Edge;
 use highwater_base::stop;
 use highwater_engine::collections::Set;
@@ -165,7 +166,8 @@ impl Remote {
 
     fn step(&mut self, input: Input, io: &mut Io<'_, Self>) {
         let (id, is_start) = (io.id(), matches!(input, Input::Start(_)));
-        let (Program { hello, form, .. }, config) = (program(), io.config().json());
+        let (hello, form, config) =
+            (&program().hello, program().present_form(), io.config().json());
         let has_instance = form.has_instance();
         // The configuration can change in mid-run: that is how a report finds the step to blame.
         let is_new = self
@@ -181,7 +183,7 @@ impl Remote {
             restarts: if is_start { Hosted::restarts(io) } else { 0 },
             unsynced: if is_start && hello.counts_unsynced { Hosted::unsynced(io) } else { 0 },
             load: is_start && Hosted::ends_under_load(io),
-            wants_state: *form == Form::InstanceWithState
+            wants_state: form == Form::InstanceWithState
                 || has_instance && hello.reports_state && Hosted::is_told(io),
             input,
             cluster: is_new.then(|| (id, io.nodes().count(), Hosted::seed(io), config.clone())),
@@ -195,13 +197,18 @@ impl Remote {
             flaw(reply, id, is_start)
         };
         let key = if has_instance { path } else { own };
-        let question = Question { key, step: &step, has_instance, before, flaw };
-        if *form == Form::ComparedState && !is_start {
+        let cause = match () {
+            () if program().is_rebuilding() => Cause::Rebuilding,
+            () if Hosted::is_driven(io) => Cause::Driven,
+            () => Cause::Operation,
+        };
+        let question = Question { key, step: &step, has_instance, before, cause, flaw };
+        if form == Form::ComparedState && !is_start {
             program().compare(question, path, Hosted::reorders(io));
         }
         let reply = program().step(question, |output| Hosted::print(io, output));
         let step = Arc::new(step);
-        if *form == Form::ComparedState && hello.reports_hidden {
+        if form == Form::ComparedState && hello.reports_hidden {
             program().variants[usize::from(stop::is_tentative())].add(own, || Edge {
                 states: [&step.state, &reply.state]
                     .map(|it| Some(digest(&(&step.cluster, it.as_ref()?)))),
@@ -225,7 +232,7 @@ impl Remote {
         }
         self.state.clone_from(&reply.state);
         self.featured = (!reply.features.is_empty()).then(|| Arc::clone(&reply));
-        if *form != Form::State {
+        if form != Form::State {
             let link = Link { before: self.last.take(), key: path, step, reply };
             self.last = Some(Arc::new(link));
         }
@@ -276,7 +283,7 @@ fn flaw(reply: &Reply, id: Id, is_start: bool) -> Option<String> {
         _ => None,
     };
     let is_up = !reply.effects.iter().any(|it| matches!(it, Effect::Stop));
-    let is_optional = hello.live_objects && program().form.has_instance();
+    let is_optional = hello.live_objects && program().present_form().has_instance();
     let why = match &reply.view {
         _ if is_up && !is_optional && reply.state.is_some() != hello.reports_state => {
             Some("state: give it if, and only if, hello has `reports_state`")

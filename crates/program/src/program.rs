@@ -3,11 +3,12 @@
 use crate::arguments::Source;
 use crate::cache::Cache;
 use crate::child::{Child, Silence};
-use crate::failure::{cut_off, end_if_retracted, fail, require_same};
+use crate::failure::{cut_off, end_if_retracted, fail, give_up_rebuilding, require_same};
 use crate::form::Form;
 use crate::hello::{Hello, PROTOCOL};
 use crate::host::Host;
 use crate::reply::Reply;
+use crate::requests::{Cause, Requests};
 use crate::variants::Variants;
 use highwater_base::panics::Panic;
 use highwater_base::parallel::lock;
@@ -30,7 +31,9 @@ static PROGRAM: OnceLock<Program> = OnceLock::new();
 
 pub(crate) struct Program {
     pub hello: Hello,
+    /// That of the command. [`Program::present_form`] may differ.
     pub form: Form,
+    pub requests: Requests,
     /// Number of paths that were compared with instances.
     compared: AtomicU64,
     /// Those of real steps, and those of [tentative](stop::tentatively) ones.
@@ -40,8 +43,8 @@ pub(crate) struct Program {
     /// Whether every cached answer is asked for again.
     repeats_all: bool,
     cache: Cache,
-    /// Idle processes, each with the thread that used it last.
-    idle: Mutex<Vec<(ThreadId, Box<Host>)>>,
+    /// The processes of real steps, and those that [rebuild](Program::is_rebuilding) nodes.
+    idle: [Idle; 2],
     limit: OnceLock<String>,
     /// The texts of the failures so far.
     failures: Mutex<BTreeSet<String>>,
@@ -50,6 +53,9 @@ pub(crate) struct Program {
     /// Why no process answers any longer.
     breakdown: OnceLock<String>,
 }
+
+/// Idle processes, each with the thread that used it last.
+type Idle = Mutex<Vec<(ThreadId, Box<Host>)>>;
 
 /// A node's history, as a linked list from its latest step back.
 pub(crate) struct Link {
@@ -80,6 +86,7 @@ pub(crate) struct Question<'q> {
     /// Whether the step goes to an instance. If so, `before` is that instance's history.
     pub has_instance: bool,
     pub before: Option<&'q Link>,
+    pub cause: Cause,
     /// Finds what is wrong with a well-formed answer.
     pub flaw: &'q dyn Fn(&Reply) -> Option<String>,
 }
@@ -92,7 +99,7 @@ pub(crate) fn program() -> &'static Program {
 
 impl Program {
     pub(crate) fn start(source: Source, arguments: &[OsString]) -> Result<&'static Self, String> {
-        let child = Child::start(&source)?;
+        let child = Child::start(&source, false)?;
         let hello: Hello = child.parse("hello")?;
         if hello.protocol != PROTOCOL {
             return Err(child.complaint(
@@ -112,7 +119,8 @@ impl Program {
             source,
             repeats_all: arguments.iter().any(|it| it == "--check-determinism"),
             cache,
-            idle,
+            idle: [idle, Idle::default()],
+            requests: Requests::default(),
             limit,
             failures,
             first_request: OnceLock::new(),
@@ -120,10 +128,37 @@ impl Program {
         }))
     }
 
+    /// Whether this thread tries out a run on nodes that are rebuilt from their states, in place of instances. The cache
+    /// then knows a node by its state, so a run that goes in circles needs few requests.
+    ///
+    /// A state may omit something, so such a run only suggests what to try on instances. It has processes of its own,
+    /// and no failure in them counts.
+    pub(crate) fn is_rebuilding(&self) -> bool {
+        self.can_rebuild() && stop::is_tentative()
+    }
+
+    pub(crate) const fn can_rebuild(&self) -> bool {
+        self.form.has_instance() && self.hello.reports_state
+    }
+
+    /// How this thread keeps nodes.
+    pub(crate) fn present_form(&self) -> Form {
+        if self.is_rebuilding() { Form::State } else { self.form }
+    }
+
+    fn idle(&self) -> &Idle {
+        &self.idle[usize::from(self.is_rebuilding())]
+    }
+
+    /// Where the requests so far have gone.
+    pub(crate) fn requests_in_words(&self) -> String {
+        self.requests.in_words(self.cache.hits())
+    }
+
     /// What the processes have noticed about the code, as a line for each heading.
     pub(crate) fn notes(&self) -> Result<Vec<String>, String> {
         let mut all = Notes::new();
-        for (_, host) in lock(&self.idle).iter_mut().filter(|_| self.hello.notes) {
+        for (_, host) in lock(self.idle()).iter_mut().filter(|_| self.hello.notes) {
             host.child.send("{\"op\":\"notes\"}\n");
             match host.child.receive() {
                 Ok(()) => end_if_retracted(&host.child.line),
@@ -151,7 +186,8 @@ impl Program {
 
     /// Ends all processes.
     pub(crate) fn stop(&self) {
-        Child::close_all(lock(&self.idle).drain(..).map(|(_, host)| host.child));
+        let all: Vec<_> = self.idle.iter().flat_map(|it| std::mem::take(&mut *lock(it))).collect();
+        Child::close_all(all.into_iter().map(|(_, host)| host.child));
     }
 
     /// The limit that a step has exceeded, if one has.
@@ -212,9 +248,9 @@ impl Program {
         let steps =
             [question.step].into_iter().chain(earlier.map(|link| &*link.step as &dyn Display));
         let step = &self.comparison(steps.collect::<Vec<_>>().into_iter().rev(), reorders);
-        if let Some(why) =
-            &self.answer(Question { key: !path, step, flaw: &|_| None, ..question }).error
-        {
+        let cause = Cause::Comparing;
+        let question = Question { key: !path, step, cause, flaw: &|_| None, ..question };
+        if let Some(why) = &self.answer(question).error {
             fail(Exit::BadInput, why);
         }
     }
@@ -226,8 +262,9 @@ impl Program {
         reorders: bool,
     ) -> Reply {
         let step = &self.comparison(steps, reorders);
+        let (cause, flaw) = (Cause::Comparing, &|_: &Reply| None);
         let reply =
-            self.ask(Question { key: 0, step, has_instance: false, before: None, flaw: &|_| None });
+            self.ask(Question { key: 0, step, has_instance: false, before: None, cause, flaw });
         if let Some(why) = &reply.error {
             fail(Exit::BadInput, why);
         }
@@ -240,7 +277,9 @@ impl Program {
         format!(r#""op":"compare","steps":[{}]{order}"#, steps.join(","))
     }
 
-    pub(crate) fn answer(&self, question: Question<'_>) -> Arc<Reply> {
+    pub(crate) fn answer(&self, mut question: Question<'_>) -> Arc<Reply> {
+        // No real step may get an answer from a process that rebuilds nodes.
+        question.key ^= u128::from(self.is_rebuilding());
         let Some((reply, is_sampled)) = self.cache.get(question.key) else {
             return self.first_answer(question);
         };
@@ -277,7 +316,7 @@ impl Program {
         if reply.limit.is_some() {
             return reply;
         }
-        let again = self.ask(question);
+        let again = self.ask(Question { cause: Cause::Confirming, ..question });
         if again.limit.is_some() {
             return Arc::new(again);
         }
@@ -288,7 +327,7 @@ impl Program {
 
     /// The fields of an answer on which no later step depends. They may differ, as by a random id for a logger.
     pub(crate) fn shown_fields(&self) -> &'static [&'static str] {
-        if self.form.has_instance() { &["output", "state"] } else { &["output"] }
+        if self.present_form().has_instance() { &["output", "state"] } else { &["output"] }
     }
 
     /// A step is to blame for a death only if a new process answers another one.
@@ -305,10 +344,11 @@ impl Program {
         }
         // The request may have used the first number of an instance.
         host.started = 1;
-        lock(&self.idle).push((std::thread::current().id(), host));
+        lock(self.idle()).push((std::thread::current().id(), host));
     }
 
     fn break_down(&self, why: String) -> ! {
+        give_up_rebuilding();
         fail(Exit::BadInput, self.breakdown.get_or_init(|| why))
     }
 
@@ -320,7 +360,7 @@ impl Program {
         let mut host = self.host_for(thread);
         match host.ask(question) {
             Ok(reply) => {
-                lock(&self.idle).push((thread, host));
+                lock(self.idle()).push((thread, host));
                 reply
             }
             Err(Silence::Experiment(why)) => fail(Exit::BadInput, &why),
@@ -339,7 +379,7 @@ impl Program {
 
     /// Prefers the process that this thread used last, which holds its instances. Starts a new one if all are busy.
     fn host_for(&self, thread: ThreadId) -> Box<Host> {
-        let mut idle = lock(&self.idle);
+        let mut idle = lock(self.idle());
         if !idle.is_empty() {
             let place = idle.iter().position(|(last, _)| *last == thread);
             return idle.remove(place.unwrap_or(0)).1;
@@ -349,8 +389,11 @@ impl Program {
     }
 
     fn new_host(&self) -> Box<Host> {
-        let child = Child::start(&self.source).unwrap_or_else(|why| self.break_down(why));
-        require_same("hello", &self.greeting, &child.line, &[]);
+        let is_rebuilding = self.is_rebuilding();
+        let child =
+            Child::start(&self.source, is_rebuilding).unwrap_or_else(|why| self.break_down(why));
+        let ignored: &[_] = if is_rebuilding { &["reports_hidden"] } else { &[] };
+        require_same("hello", &self.greeting, &child.line, ignored);
         Host::new(child)
     }
 }

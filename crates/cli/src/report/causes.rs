@@ -63,10 +63,13 @@ impl<M: Checked> Example<M> {
         let own =
             run(scenario, self.finding.file.usual()).failure_of(self.finding.property)?.clone();
         let judge = AnyViolation(selection, Failure { phase: Phase::Operations, ..own });
-        let mut shrinker = Shrinker::judged_by(&judge, Target::of(&judge.1), proceed);
+        // Other schedules take most of the time. They were tried for this run, and are tried below for any new one.
+        let mut shrinker =
+            Shrinker::judged_by(&judge, Target::of(&judge.1), proceed).keep_schedule(true);
         let near = near_violations(scenario, selection, proceed);
         let shrunk = near.iter().chain([scenario]).filter_map(|it| shrinker.shrink(it));
-        let cases = shrunk.filter_map(|any| {
+        let new = shrunk.filter(|it| it.scenario.operations != scenario.operations);
+        let cases = new.filter_map(|any| {
             let target = Target::of(&first_failure(&any.scenario, selection)?);
             Shrinker::new(target, proceed).shrink(&any.scenario)
         });

@@ -21,7 +21,15 @@ pub(super) fn shrinking<N: Node>() -> Shrinking<Nodes<N>> {
         rescheduled: |run, target, proceed| {
             reschedule::shorter(&run.model, (run.start, &run.operations), target, proceed)
         },
+        has_quick_trials,
     }
+}
+
+/// A stalled recovery goes in circles, unless a clock or steady load makes each state a new one.
+fn has_quick_trials<N: Node>(model: &Nodes<N>) -> bool {
+    model.setup.declared.can_rebuild
+        && !model.claims.stress().has_steady_load()
+        && model.simulator().drift().is_none()
 }
 
 fn complexity<N: Node>(model: &Nodes<N>, steps: &[Step]) -> u64 {

@@ -39,6 +39,8 @@ pub(crate) struct Effects {
     /// Whether the node has ended its own process.
     pub has_stopped: bool,
     pub is_restart: bool,
+    /// Whether the step is one of a warm start, a recovery or a liveness test.
+    pub is_driven: bool,
     /// Number of writes and syncs, and whether one has failed.
     pub disk_operations: usize,
     pub has_io_error: bool,
@@ -67,6 +69,7 @@ impl Default for Effects {
             outcomes: 1,
             has_stopped: false,
             is_restart: false,
+            is_driven: false,
             disk_operations: 0,
             has_io_error: false,
             has_saved: false,

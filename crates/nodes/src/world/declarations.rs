@@ -16,6 +16,8 @@ pub struct Hosted {
     pub reports_state: bool,
     /// Whether they would in an exploration.
     pub can_report_state: bool,
+    /// Whether tentative runs rebuild the nodes from their states, and so know a step in a state that repeats.
+    pub can_rebuild: bool,
     /// Number of seeds that a search draws from.
     pub seeds: u32,
     /// Values of parameters, by their names in files. Each run of a search has one entry, if there are any.

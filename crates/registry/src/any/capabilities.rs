@@ -99,6 +99,7 @@ fn shrinking<M: Checked>() -> Shrinking<AnyModel> {
             let reschedule = own::<M>(&scenario.model).rescheduled;
             reschedule(&AnyModel::scenario_of(scenario), target, proceed).map(untyped::<M>)
         },
+        has_quick_trials: |model| (own::<M>(model).has_quick_trials)(model.of()),
     }
 }
 

@@ -36,6 +36,10 @@ pub struct Shrinking<M: Model> {
     /// A shorter run with the same violation, and another order of operations. Asked when no operation can be removed
     /// any more. Gives up once the closure returns false.
     pub rescheduled: fn(&Scenario<M>, &Target, &mut dyn FnMut() -> bool) -> Option<Operations<M>>,
+    /// Whether the later phases of [tentative](highwater_base::stop::tentatively) runs are much faster, though they may
+    /// be wrong. Shrinking then uses such runs, and confirms only its result.
+    #[doc(hidden)]
+    pub has_quick_trials: fn(&M) -> bool,
 }
 
 impl<M: Model> Capability<M> for Shrinking<M> {}
@@ -69,6 +73,7 @@ impl<M: Model> Default for Shrinking<M> {
             written_out_recovery: |_, _| Vec::new(),
             unfolded: |_, _| None,
             rescheduled: |_, _, _| None,
+            has_quick_trials: |_| false,
         }
     }
 }

@@ -112,7 +112,7 @@ impl<'g, J> Shrinker<'g, J> {
 
     /// Skips the search for other schedules, which takes most of the time.
     #[must_use]
-    pub(super) fn keep_schedule(self, keep_schedule: bool) -> Self {
+    pub fn keep_schedule(self, keep_schedule: bool) -> Self {
         Self { keep_schedule, ..self }
     }
 
@@ -132,6 +132,33 @@ impl<'g, J> Shrinker<'g, J> {
             self.target = Target::of(&written_out.failure);
             case = written_out;
         }
+        Some(self.reduce_quickly(&case).unwrap_or_else(|| self.reduce(case)))
+    }
+
+    /// The result of all passes on [quick trials](Shrinking::has_quick_trials), if a real run confirms it.
+    fn reduce_quickly<M: Checked>(&mut self, case: &Case<M>) -> Option<Case<M>>
+    where
+        J: Judge<M>,
+    {
+        let model = &case.scenario.model;
+        if self.target.phase == Phase::Operations
+            || !(Shrinking::usual(model).has_quick_trials)(model)
+        {
+            return None;
+        }
+        let trials = || {
+            let tried = stop::attempt(|| self.try_case(&case.scenario))??;
+            Some(self.reduce(tried))
+        };
+        let reduced = stop::tentatively(trials)??;
+        stop::attempt_with_overtime(|| self.try_case(&reduced.scenario))?
+    }
+
+    /// Applies all passes.
+    fn reduce<M: Checked>(&mut self, mut case: Case<M>) -> Case<M>
+    where
+        J: Judge<M>,
+    {
         self.simplify(&mut case);
         if let Some(unfolded) = stop::attempt_with_overtime(|| self.unfold(&case)).flatten() {
             case = unfolded;
@@ -147,7 +174,7 @@ impl<'g, J> Shrinker<'g, J> {
         {}
         let exact =
             stop::attempt_with_overtime(|| self.try_case(&case.scenario.resolved()?)).flatten();
-        Some(exact.unwrap_or(case))
+        exact.unwrap_or(case)
     }
 
     fn may_proceed(&mut self) -> bool {

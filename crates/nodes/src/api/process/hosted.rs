@@ -83,6 +83,11 @@ impl Hosted {
         io.context.setup.ends_under_load
     }
 
+    /// Whether this step is one of a warm start, a recovery or a liveness test.
+    pub fn is_driven<N: Node>(io: &Io<'_, N>) -> bool {
+        io.context.effects.is_driven
+    }
+
     /// Whether a report shows this step.
     pub fn is_told<N: Node>(io: &Io<'_, N>) -> bool {
         io.context.story.is_some()

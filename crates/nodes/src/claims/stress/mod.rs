@@ -67,6 +67,11 @@ impl Stress {
         self.plan().is_some_and(|it| it.events().find(takes_steps) != Some(Event::Recover))
     }
 
+    /// Whether clients keep sending without waiting for answers.
+    pub(crate) fn has_steady_load(self) -> bool {
+        self == Self::Load || self.plan().is_some_and(|it| it.workload.is_load())
+    }
+
     pub(crate) fn goes_below_minimum(self) -> bool {
         self.plan().is_some_and(|it| it.has(Event::BelowMinimum))
     }

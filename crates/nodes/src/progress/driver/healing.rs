@@ -17,7 +17,8 @@ pub(crate) fn stop_faults(spec: Spec<'_>, executor: &mut dyn Executor) -> Result
     loop {
         let down = to_keep_down(spec, executor.world());
         for step in steps(executor.world(), down) {
-            if let Outcome::Halted(limit) = executor.apply(&step, &mut Effects::default()) {
+            let effects = &mut Effects { is_driven: true, ..Effects::default() };
+            if let Outcome::Halted(limit) = executor.apply(&step, effects) {
                 return Err(Halt::Limit(limit));
             }
         }

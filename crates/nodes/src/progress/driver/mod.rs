@@ -160,6 +160,7 @@ impl<'r> Driver<'r> {
     /// Every step passes through here.
     #[inline]
     fn apply(&mut self, step: &Step, effects: &mut Effects) -> Result<(), Halt> {
+        effects.is_driven = true;
         self.state.now += u64::from(matches!(step, Step::Tick));
         let now = self.state.now;
         if let Outcome::Halted(limit) = self.executor.apply(step, effects) {
