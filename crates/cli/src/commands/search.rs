@@ -32,9 +32,6 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
-/// Number of sequences, if no option limits the search.
-const DEFAULT_SEQUENCES: u64 = 1_000_000;
-
 /// Search random runs for violations, and shrink what is found
 #[derive(Args, Debug)]
 #[command(after_help = "\
@@ -63,7 +60,7 @@ pub(crate) struct Search {
     #[arg(long = "for", value_name = "TIME", value_parser = crate::lab::duration)]
     duration: Option<Duration>,
 
-    /// Stop after N sequences [default: 1000000, or no limit with --for]
+    /// Stop after N sequences [default: as many as usually end within a minute, or no limit with --for]
     #[arg(long, value_name = "N", allow_negative_numbers = true)]
     sequences: Option<u64>,
 
@@ -173,8 +170,8 @@ impl Search {
         .run()
     }
 
-    fn range(&self) -> Result<Range<u64>, Failed> {
-        let sequences = self.sequences.or(self.default_sequences()).unwrap_or(u64::MAX);
+    fn range(&self, model: &impl Checked) -> Result<Range<u64>, Failed> {
+        let sequences = self.sequences_of(model).unwrap_or(u64::MAX);
         let (shard, shards) = self.shard.unwrap_or((1, 1));
         let part = |number: u64| {
             let end = (u128::from(sequences) * u128::from(number) / u128::from(shards)) as u64;
@@ -198,10 +195,10 @@ impl Search {
         Ok(range)
     }
 
-    /// The default number of sequences; `None` if another option ends the search.
-    fn default_sequences(&self) -> Option<u64> {
-        let is_limited = self.duration.is_none() && self.until_covered.is_none();
-        is_limited.then_some(DEFAULT_SEQUENCES)
+    /// The number of sequences; `None` if only another option ends the search.
+    fn sequences_of(&self, model: &impl Checked) -> Option<u64> {
+        let is_limited = self.duration.is_some() || self.until_covered.is_some();
+        self.sequences.or_else(|| (!is_limited).then(|| model.facts().usual_runs))
     }
 
     fn keeps_going(&self) -> bool {

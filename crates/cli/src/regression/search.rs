@@ -4,7 +4,7 @@ use super::Pending;
 use highwater_base::parallel;
 use highwater_engine::model::Model;
 use highwater_engine::run::{Failure, NO_PANIC, Run, Scenario, run};
-use highwater_engine::search::shrink::Target;
+use highwater_engine::search::shrink::{Shrinking, Target};
 use highwater_engine::search::{Campaign, Ended, SequenceOptions, Source, Stop};
 use highwater_registry::any::{AnyModel, AnyOperation};
 use highwater_registry::similar::SimilarRuns;
@@ -73,6 +73,13 @@ pub(super) struct SearchResult {
 impl Pending<'_> {
     fn source(&self, model: &AnyModel) -> Box<dyn Source<AnyModel> + Send> {
         self.registered.sequences.source_of_usual_length(model, &SequenceOptions::default()).0
+    }
+
+    /// The number of steps in its saved run, with those of recovery and of a liveness test.
+    pub(super) fn steps(&self) -> u64 {
+        let saved = &self.file.scenario;
+        let later = (Shrinking::usual(&saved.model).written_out_recovery)(saved, None);
+        (saved.operations.len() + later.len()) as u64
     }
 
     /// Whether its nodes run in another process.

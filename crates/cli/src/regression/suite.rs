@@ -11,11 +11,15 @@ use std::time::{Duration, Instant};
 
 /// Number of similar runs that the findings of programs share.
 const SHARED: u64 = 400;
+/// A run that has more steps, with its recovery, counts as several of those.
+const STEPS_PER_RUN: u64 = 200;
+/// However long they are, a test keeps so many of its runs.
+const RUNS_MIN: u64 = 16;
 
 #[derive(Args, Clone, Copy, Debug)]
 pub(crate) struct SimilarOption {
-    /// Let the regression tests share N similar runs; 0 replays only the saved ones [default: 400 for a program, or
-    /// else 1000 for each test]
+    /// Let the regression tests share N similar runs; 0 replays only the saved ones [default: 400 for a program, and
+    /// fewer if they are long; else 1000 for each test]
     #[arg(long, value_name = "N", requires = "regression", value_parser = clap::value_parser!(u64).range(0..=1_000_000_000))]
     pub similar: Option<u64>,
 }
@@ -97,11 +101,22 @@ impl Suite<'_> {
         let sharers = is_sharing.iter().filter(|&&it| it).count() as u64;
         let budget =
             if self.similar == Some(0) { 0 } else { self.similar.unwrap_or(SHARED).max(sharers) };
-        if sharers > 0 && budget > 0 {
-            let (runs, tests) = (counted(budget, "similar run"), counted(sharers, "test"));
+        let mut equal = (0..sharers).map(|it| budget / sharers + u64::from(it < budget % sharers));
+        let share = |(test, is_sharing): (&&Pending<'_>, bool)| {
+            let runs = is_sharing.then(|| equal.next())??;
+            Some(if self.similar.is_some() { runs } else { within_steps(runs, test.steps()) })
+        };
+        let shares: Vec<_> = tests.iter().zip(is_sharing).map(share).collect();
+        let all: u64 = shares.iter().flatten().sum();
+        if all > 0 {
+            let (runs, tests) = (counted(all, "similar run"), counted(sharers, "test"));
             (self.say)(&format!("trying {runs} for {tests}; --similar sets their number"));
         }
-        let mut shares = (0..sharers).map(|it| budget / sharers + u64::from(it < budget % sharers));
-        is_sharing.into_iter().map(|it| it.then(|| shares.next()).flatten()).collect()
+        shares
     }
+}
+
+/// The part of these runs that a test gets whose saved run has so many steps.
+fn within_steps(runs: u64, steps: u64) -> u64 {
+    (runs * STEPS_PER_RUN / steps.max(1)).max(RUNS_MIN).min(runs)
 }

@@ -17,7 +17,7 @@ use std::time::Instant;
 impl<M: Checked> SearchRun<'_, M> {
     pub(super) fn run(&self) -> Result<Exit, Failed> {
         let Self { search, source, selection, .. } = self;
-        let range = search.range()?;
+        let range = search.range(&self.model)?;
         require_writable(&search.out)?;
         Pages::require_folder(search.html.as_deref(), "search.html")?;
         interrupt::listen()?;

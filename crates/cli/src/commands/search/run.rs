@@ -127,7 +127,7 @@ impl<M: Checked> SearchRun<'_, M> {
             "invariants": search.invariants.names(),
             "keep_going": search.keep_going,
             "max_findings": search.max_findings,
-            "sequences": search.sequences.or(search.default_sequences()),
+            "sequences": search.sequences_of(&self.model),
         });
         // Such sequences are not those of `--ops` with the same range: long ones are rarer.
         let is_chosen =

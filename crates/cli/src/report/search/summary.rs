@@ -78,6 +78,12 @@ impl SearchResult {
                 ("Find out why no run tests the first gap, or search longer".into(), longer)
             }
             Verdict::Undecided | Verdict::Interrupted => ("Search longer".into(), longer),
+            // The default number of runs is only what fits into a minute.
+            Verdict::Clean
+                if !["for", "sequences", "until-covered"].iter().any(|it| typed.has(it)) =>
+            {
+                ("Search longer".into(), longer)
+            }
             Verdict::Clean => (
                 "Search other sequences every night".into(),
                 typed.instead("nightly", "--for 30m --out night"),
