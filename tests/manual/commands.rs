@@ -28,7 +28,7 @@ const README: &[(Ends, &str)] = &[
     (Slow(&With(0)), "highwater explore --any-network --model isr:distributed"),
     (
         Slow(&With(0)),
-        "highwater explore --any-network --model isr:distributed --operations write=2,crash+power_loss+lose_disk=1,decision=2,weak=0",
+        "highwater explore --any-network --model isr:distributed --operations write=2,read=1,crash+power_loss+lose_disk=1,decision=2,weak=0",
     ),
     (Elsewhere, "cargo invariants"),
     (Elsewhere, "cargo distributed"),
