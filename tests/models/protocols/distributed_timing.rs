@@ -5,7 +5,6 @@ use highwater::isr_distributed::{Broker, model};
 use highwater::model::{Model, Operation};
 use highwater::nodes::{Cluster, Id, LogNode, LogView, Nodes, Step};
 use highwater::run::Scenario;
-use highwater_base::debug_text::exact_differences;
 use highwater_base::test_size::sized;
 use highwater_engine::model::without;
 use highwater_engine::search::{SequenceOptions, Sequences};
@@ -152,15 +151,31 @@ fn choosing(step: &Step, chosen: u8) -> Step {
     step
 }
 
+/// The whole text of a node, without the lines of the fields that hold targets and pace.
+fn without_pace(cluster: &Cluster<Broker>, node: Option<Id>) -> Vec<String> {
+    let text = format!("{:#?}", cluster.nodes().find(|it| Some(it.0) == node));
+    let mut skipped_from = None;
+    let is_kept = |line: &&str| {
+        let content = line.trim_start();
+        let indent = line.len() - content.len();
+        if skipped_from
+            .is_some_and(|it| indent > it || indent == it && content.starts_with(['}', ')']))
+        {
+            return false;
+        }
+        let is_of_pace =
+            ["target:", "keeping_pace:", "renewed:"].iter().any(|it| content.starts_with(it));
+        skipped_from = is_of_pace.then_some(indent);
+        !is_of_pace
+    };
+    text.lines().filter(is_kept).map(str::to_owned).collect()
+}
+
 /// Whether two clusters have the same messages and requests, and the same node after a step, apart from its targets.
-fn are_alike(clusters: [&Cluster<Broker>; 2], step: &Step) -> bool {
-    let [one, other] = clusters;
-    let texts = clusters.map(|it| format!("{:?}", it.nodes().find(|it| Some(it.0) == step.node())));
-    let is_of_pace =
-        |path: &str| ["target", "keeping_pace", "renewed"].iter().any(|it| path.contains(it));
+fn are_alike([one, other]: [&Cluster<Broker>; 2], step: &Step) -> bool {
     one.messages().eq(other.messages())
         && one.waiting().eq(other.waiting())
-        && exact_differences(&texts[0], &texts[1]).iter().all(|it| is_of_pace(&it.0))
+        && without_pace(one, step.node()) == without_pace(other, step.node())
 }
 
 /// A proof keeps no targets. For each step of the real leader, it must have a choice that does the same.
