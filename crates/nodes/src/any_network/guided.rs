@@ -55,9 +55,7 @@ impl Guided {
         losses.check(space, number, &state)?;
         match (losses.found, space.monitors.known.all[state.monitor].missing) {
             (Some(loss), Some(Missing::Acknowledged)) => {
-                let (start, steps) =
-                    path::run_to(space, &self.visited, number, Suffix::DropAll(loss.nodes))?;
-                Err(Stop::Loss(start, steps))
+                Err(path::failure(space, &self.visited, number, Suffix::DropAll(loss.nodes)))
             }
             _ => Ok(true),
         }
@@ -72,7 +70,7 @@ impl Guided {
             }
             let state = self.visited.get(parent);
             if let Some(nodes) = space.violating_nodes(&state)? {
-                return Err(self.violation(space, parent, Suffix::Nodes(nodes))?);
+                return Err(path::failure(space, &self.visited, parent, Suffix::Nodes(nodes)));
             }
             if (state.monitor, None) == self.goal {
                 return Ok(Some((parent, None)));
@@ -90,22 +88,13 @@ impl Guided {
                         self.add(space, &next, Predecessor::Step { parent, transition });
                     }
                     Next::Violation => {
-                        return Err(self.violation(space, parent, Suffix::Step(transition))?);
+                        let suffix = Suffix::Step(transition);
+                        return Err(path::failure(space, &self.visited, parent, suffix));
                     }
                 }
             }
         }
         Ok(None)
-    }
-
-    fn violation(
-        &self,
-        space: &mut Space<'_>,
-        last: StateId,
-        suffix: Suffix,
-    ) -> Result<Stop, Stop> {
-        let (start, steps) = path::run_to(space, &self.visited, last, suffix)?;
-        Ok(Stop::Violation(start, steps))
     }
 
     /// States near the goal come first, and of those the ones with many messages.

@@ -32,6 +32,20 @@ struct Path<'s, 'm> {
     taken: Vec<(TransitionId, bool)>,
 }
 
+/// The violation or the loss in a run through the state `last`.
+pub(super) fn failure(
+    space: &mut Space<'_>,
+    visited: &Visited,
+    last: StateId,
+    suffix: Suffix,
+) -> Stop {
+    match (run_to(space, visited, last, suffix), suffix) {
+        (Ok((start, steps)), Suffix::Step(_) | Suffix::Nodes(_)) => Stop::Violation(start, steps),
+        (Ok((start, steps)), Suffix::DropAll(_)) => Stop::Loss(start, steps),
+        (Err(stop), _) => stop,
+    }
+}
+
 /// The initial state and the steps of a run through the state `last`.
 pub(super) fn run_to(
     space: &mut Space<'_>,

@@ -7,18 +7,19 @@ use super::budget::Budget;
 use super::checker::Checker;
 use super::guided::Guided;
 use super::ids::LabelId;
+use super::rungs::has_memory;
 use super::space::Space;
 use super::stop::{Counts, Stop};
 use super::subject::ErasedModel;
 use super::visited::State;
 use crate::{Node, Nodes, Step};
 use highwater_engine::model::{Fixed, Model, Parameter};
-use highwater_invariants::Selection;
+use highwater_registry::proof::Task;
 use serde_json::Value;
 use std::sync::Arc;
 
-/// The most work for retracing a run: some seconds.
-const RETRACING_WORK: u64 = 400_000_000;
+/// The most effort for retracing a run: some seconds.
+const RETRACING_EFFORT: u64 = 400_000_000;
 
 pub(super) struct Widening<N: Node> {
     /// The parameters that it changes, each with its value before and after.
@@ -77,11 +78,15 @@ impl<N: Node> Widening<N> {
 pub(super) fn retrace(
     [given, wide]: [&dyn ErasedModel; 2],
     (start, steps): (usize, &[Step]),
-    (budget, selection): (&Budget, Selection),
+    budget: &Budget,
+    task: &Task<'_>,
 ) -> Result<(), Stop> {
-    let proceed = |counts: Counts| {
-        if counts.work < RETRACING_WORK { Ok(()) } else { Err(Stop::Limit("too much work")) }
+    let proceed = |Counts { work, effort, .. }| {
+        let may_go_on = effort < RETRACING_EFFORT && (task.proceed)() && has_memory(task, work);
+        if may_go_on { Ok(()) } else { Err(Stop::Limit("a limit of retracing")) }
     };
+    proceed(Counts::default())?;
+    let selection = task.selection;
     let mut space = Space::new(given.spec(), given.subject(selection), budget, &proceed)?;
     let mut run = Checker::new(wide.subject(selection))?;
     let (mut state, mut epochs, mut monitors) = (State::default(), Vec::new(), Vec::new());

@@ -1,5 +1,8 @@
 //! A violation under [`Node::for_proofs`] is not blamed on the given model without evidence.
 
+use crate::any_network::configuration;
+use crate::any_network::stop::Stop;
+use crate::any_network::widening::retrace;
 use crate::{Cluster, Id, Io, Node, Nodes};
 use highwater_engine::declare_model;
 use highwater_engine::model::{Checked, Fixed};
@@ -63,6 +66,18 @@ fn a_violation_keeps_the_given_configuration_if_it_can() {
         assert_eq!(ladder.counterexample.unwrap().scenario.model.config().length, saved);
         assert_eq!(ladder.rungs[0].cluster, cluster);
     }
+}
+
+#[test]
+fn retracing_ends_with_the_time() {
+    let [given, wide] = [9, 1].map(|length| Nodes::<Burning>::new(1, Fuse { length }));
+    let budget = configuration(&given, &given).classes.budget("timeout").unwrap();
+    let mut task = Task::new(given.usual());
+    let run = &explored(1, "timeout", Fixed::NONE).counterexample.unwrap().scenario.operations[..];
+    let retraced = |task: &Task<'_>| retrace([&given, &wide], (0, run), &budget, task);
+    assert!(matches!(retraced(&task), Err(Stop::Violation(..))));
+    task.proceed = &|| false;
+    assert!(matches!(retraced(&task), Err(Stop::Limit(_))));
 }
 
 #[test]
