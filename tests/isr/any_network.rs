@@ -1,7 +1,10 @@
 //! `explore --any-network` on `isr:distributed`.
 
 use crate::support::command::{Folder, Printed, run};
+use highwater::isr_distributed::{Broker, model};
+use highwater::nodes::{Node, Nodes};
 use highwater_base::test_size::sized;
+use highwater_engine::model::Model;
 
 const EXPLORE: &str = "explore --any-network --model isr:distributed";
 const FIRST_RUNG: &str = "--operations write=1,decision=1";
@@ -67,6 +70,14 @@ fn a_counterexample_is_a_run_of_the_given_model() {
 /// A leader that took any joiner for keeping pace would violate an invariant within these bounds. A real one does not.
 #[test]
 fn a_proof_keeps_the_targets_where_safety_rests_on_them() {
+    let chooses_in_proofs = |model: Nodes<Broker>| {
+        let mut config = model.config().clone();
+        Broker::for_proofs(&mut config);
+        Broker::chooses_in(&config)
+    };
+    assert!(chooses_in_proofs(model()));
+    let rule = model().rules().into_iter().find(|it| it.name() == "join-with-inherited").unwrap();
+    assert!(!chooses_in_proofs(rule.taken_from(&model())));
     let options = format!(
         "--without join-with-inherited --operations write=1,decision={},weak=0",
         sized(1, 3)

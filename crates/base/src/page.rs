@@ -1,9 +1,11 @@
 //! HTML pages for reports. Each is a single file that needs no network.
 
 use crate::own_files::FileKind;
+use crate::text::harmless;
+use std::sync::OnceLock;
 
 /// The styles that pages of text, tables and bars add to [`STYLE`].
-pub const DOCUMENT_STYLE: &str = include_str!("document.css");
+const DOCUMENT_STYLE: &str = include_str!("document.css");
 
 /// A page of Highwater. It is known by the first words of [`STYLE`], which the pages of earlier releases have too.
 pub const PAGE: FileKind = FileKind {
@@ -14,15 +16,52 @@ pub const PAGE: FileKind = FileKind {
 /// The style sheet of all pages.
 pub const STYLE: &str = include_str!("page.css");
 
+/// The script that defines `startTheme`.
+pub const THEME: &str = include_str!("theme.js");
+
+static COMMAND: OnceLock<String> = OnceLock::new();
+
+/// Sets the command line that pages show. It must have no secret.
+pub fn set_command(line: String) {
+    // Only the first call counts.
+    let _ = COMMAND.set(line);
+}
+
+/// A paragraph of HTML with the command that makes the page; empty if this program has none.
+pub fn made_by() -> String {
+    let code = |line: &String| escaped(&harmless(line));
+    COMMAND
+        .get()
+        .map_or_default(|it| format!("<p class=\"made-by\">Made by <code>{}</code></p>", code(it)))
+}
+
 /// A page with this title. `body` is HTML.
 pub fn document(title: &str, body: &str) -> String {
-    const HEAD: &str = "<!doctype html>\n<html lang=\"en\"><head><meta charset=\"utf-8\">\
-        <meta name=\"viewport\" content=\"width=device-width\"><title>";
-    let title = escaped(title);
+    let main = format!("<main><h1>{}</h1>{body}{}</main>", escaped(title), made_by());
+    framed([title, ""], "", &main)
+}
+
+/// A page with a title and a kind, such as `search`, further styles, and its element `main`.
+pub fn framed(names: [&str; 2], style: &str, main: &str) -> String {
+    let [title, kind] = names.map(escaped);
     format!(
-        "{HEAD}{title} · Highwater</title><style>{STYLE}{DOCUMENT_STYLE}</style></head><body><main><h1>{title}</h1>{body}</main>\
-         </body></html>\n"
+        "<!doctype html>\n<html lang=\"en\"><head><meta charset=\"utf-8\">\
+         <meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\
+         <link rel=\"icon\" href=\"data:,\"><title>{title} · Highwater</title>\
+         <style>{STYLE}{DOCUMENT_STYLE}{style}</style></head><body>\
+         <header class=\"site\"><p><b>Highwater</b> {kind}</p><button type=\"button\" id=\"theme\" hidden></button></header>\
+         <script>{THEME}startTheme(document.getElementById('theme'));</script>{main}</body></html>\n"
     )
+}
+
+/// Escapes a sentence of ours for HTML, and marks its parts between backticks as code.
+pub fn with_code(sentence: &str) -> String {
+    let (mut html, mut rest) = (String::new(), sentence);
+    while let [before, code, after] = rest.splitn(3, '`').collect::<Vec<_>>()[..] {
+        html += &format!("{}<code>{}</code>", escaped(before), escaped(code));
+        rest = after;
+    }
+    html + &escaped(rest)
 }
 
 /// Escapes text for HTML.

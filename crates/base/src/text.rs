@@ -121,7 +121,7 @@ fn expected_among(name: &str, known: &[&str]) -> String {
 
 /// The known name that the user probably meant: a word of it begins with the typed text, or it differs from that by at
 /// most one edit per three letters, or it contains that.
-fn nearest<'k>(name: &str, known: &[&'k str]) -> Option<&'k str> {
+pub fn nearest<'k>(name: &str, known: &[&'k str]) -> Option<&'k str> {
     let name = name.trim().to_lowercase();
     let letters = name.chars().count();
     let parts = || known.iter().copied().filter(|known| letters > 2 && known.contains(&name));

@@ -1,7 +1,7 @@
 //! When each delivered message was sent, and why it is late, if it is.
 
 use crate::Picture;
-use highwater_engine::panel::{EventKind, Look};
+use highwater_engine::panel::{EventKind, Look, Message};
 use std::collections::HashMap;
 
 /// The arrival of a message in an operation.
@@ -12,8 +12,10 @@ pub(super) struct Delivery {
     /// The indices of the steps in which it arrives, and in which it was sent.
     pub step: usize,
     pub sent: usize,
-    /// Whether it has arrived before.
-    pub is_copy: bool,
+    /// The step in which it has first arrived, if it is a copy.
+    pub original: Option<usize>,
+    /// The step in which an equal message has first arrived on its link, if that is an earlier one.
+    pub equal: Option<usize>,
     pub delay: Option<Delay>,
 }
 
@@ -32,7 +34,12 @@ pub(super) enum Delay {
 
 impl Delivery {
     pub(crate) const fn is_late(&self) -> bool {
-        self.is_copy || self.delay.is_some()
+        self.original.is_some() || self.delay.is_some()
+    }
+
+    /// Whether it is worth saying when it was sent: it is late, or does not arrive in the next step.
+    pub(crate) const fn has_own_origin(&self) -> bool {
+        self.is_late() || self.step > self.sent + 1
     }
 
     /// When it was sent, as in `in step 3`.
@@ -53,17 +60,29 @@ impl Delivery {
             Some(Delay::Overtaken) => ", and overtaken".into(),
             Some(Delay::Deposed) | None => String::new(),
         };
-        let what = if self.is_copy { "a copy" } else { "late" };
+        let what = if self.original.is_some() { "a copy" } else { "late" };
         self.is_late().then(|| format!("{what}: sent {}{why}", self.origin_in_words()))
     }
 }
 
 impl Picture {
+    /// Whether a rule prevents the first violation only if it is enabled before this step.
+    pub(super) fn is_harm(&self, step: usize) -> bool {
+        step > 0 && self.remedies.iter().any(|it| it.step == Some(step))
+    }
+
+    /// Whether a step does the harm, or is the first violation.
+    pub(super) fn is_decisive(&self, step: usize) -> bool {
+        self.is_harm(step) || self.violations.first().is_some_and(|it| it.step == step)
+    }
+
     /// The deliveries of all operations, in order.
     pub(super) fn deliveries(&self) -> Vec<Delivery> {
         let mut deliveries = Vec::new();
-        // For each message, the step that has sent it, and whether it has arrived.
-        let mut sent = vec![(0, false); self.messages.len()];
+        // For each message, the step that has sent it, and that of its first arrival.
+        let mut sent = vec![(0, None); self.messages.len()];
+        // The same arrivals, by link and content.
+        let mut contents = HashMap::new();
         // For each link, the latest step that has sent a message which has arrived.
         let mut newest = HashMap::new();
         // For each actor, the last step in which it has crashed, and in which it has ceased to lead.
@@ -80,9 +99,13 @@ impl Picture {
                 if *self.kind_of(event) != EventKind::DELIVERED {
                     continue;
                 }
-                let (at, is_copy) = sent[message];
-                sent[message].1 = true;
-                let (from, to) = (self.messages[message].from, self.messages[message].to);
+                let (at, earlier) = sent[message];
+                sent[message].1 = earlier.or(Some(index));
+                let Message { from, to, digest, .. } = self.messages[message];
+                let equal = digest.map(|it| *contents.entry((from, to, it)).or_insert(index));
+                let equal = equal.filter(|&it| it < index);
+                // Heartbeats are all equal, so a repeated message counts as a copy only in a decisive step.
+                let original = equal.filter(|_| self.is_decisive(index)).or(earlier);
                 let newest = newest.entry((from, to)).or_insert(0);
                 *newest = at.max(*newest);
                 // A model may name an actor that it does not draw.
@@ -92,7 +115,14 @@ impl Picture {
                     .or(since(&crashed, to).map(Delay::ReceiverCrashed))
                     .or((*newest > at).then_some(Delay::Overtaken))
                     .or(since(&deposed, from).or(since(&deposed, to)).map(|_| Delay::Deposed));
-                deliveries.push(Delivery { message, step: index, sent: at, is_copy, delay });
+                deliveries.push(Delivery {
+                    message,
+                    step: index,
+                    sent: at,
+                    original,
+                    equal,
+                    delay,
+                });
             }
             let actors = before.actors.iter().zip(&after.actors).take(self.actors.len());
             for (actor, (old, new)) in actors.enumerate() {

@@ -2,7 +2,7 @@
 
 use crate::Picture;
 use crate::vocabulary::with_vocabulary;
-use highwater_base::page::{STYLE, escaped};
+use highwater_base::page::{STYLE, THEME, escaped, made_by};
 use serde::Serialize;
 use std::borrow::Cow;
 
@@ -10,7 +10,8 @@ const REPLAY: &str = include_str!("page/replay.html");
 const INDEX: &str = include_str!("page/index.html");
 
 /// The scripts of a page with one run. Each uses the scripts before it.
-pub(super) const RUN_SCRIPTS: [&str; 13] = [
+pub(super) const RUN_SCRIPTS: [&str; 14] = [
+    THEME,
     include_str!("page/dom.js"),
     include_str!("page/states.js"),
     include_str!("page/model.js"),
@@ -36,7 +37,8 @@ pub(super) const INTERACTIVE: [&str; 3] = [
 ];
 
 /// The scripts of an index page.
-const INDEX_SCRIPTS: [&str; 2] = [include_str!("page/dom.js"), include_str!("page/index.js")];
+const INDEX_SCRIPTS: [&str; 3] =
+    [THEME, include_str!("page/dom.js"), include_str!("page/index.js")];
 
 /// An index page: a list of scenarios with links.
 #[derive(Clone, Debug, Serialize)]
@@ -68,13 +70,26 @@ pub struct IndexEntry {
 impl Picture {
     /// The page that shows the run step by step.
     pub fn html(&self) -> String {
+        self.page(Page::default())
+    }
+
+    /// The same page with the command of this process, and with a link to the page that lists it.
+    #[doc(hidden)]
+    pub fn html_of_command(&self, list: Option<&str>) -> String {
+        let back = list.map_or_default(|it| {
+            format!("<a id=\"back\" href=\"{}\">← All results</a>", escaped(it))
+        });
+        self.page(Page { back, made_by: made_by(), ..Page::default() })
+    }
+
+    fn page(&self, origin: Page<'_>) -> String {
         let title = match self.violations.first() {
             Some(violation) => format!("{} · {} · Highwater", violation.invariant, self.title()),
             None => format!("{} · {} · Highwater", self.verdict, self.title()),
         };
         let data = serde_json::to_string(self).unwrap_or_default();
         let scripts = [&RUN_SCRIPTS[..], &[SINGLE]].concat();
-        Page { template: REPLAY, title: &title, data: &data, scripts, ..Page::default() }.html()
+        Page { template: REPLAY, title: &title, data: &data, scripts, ..origin }.html()
     }
 
     /// The title of the page.
@@ -101,7 +116,9 @@ impl Index {
         let data = serde_json::to_string(self).unwrap_or_default();
         let title = format!("{} · Highwater", self.title);
         let scripts = INDEX_SCRIPTS.to_vec();
-        Page { template: INDEX, title: &title, data: &data, scripts, ..Page::default() }.html()
+        let made_by = made_by();
+        Page { template: INDEX, title: &title, data: &data, scripts, made_by, ..Page::default() }
+            .html()
     }
 }
 
@@ -139,6 +156,7 @@ pub fn walking_page() -> String {
         scripts: [&RUN_SCRIPTS[..], &INTERACTIVE[..]].concat(),
         style: include_str!("page/interactive.css"),
         policy: "; connect-src 'self'",
+        ..Page::default()
     }
     .html()
 }
@@ -155,6 +173,9 @@ struct Page<'p> {
     style: &'p str,
     /// Additional permissions in the content security policy.
     policy: &'p str,
+    /// The HTML of the link back, and of the command that has made it.
+    back: String,
+    made_by: String,
 }
 
 impl Page<'_> {
@@ -175,6 +196,8 @@ impl Page<'_> {
                 "style" => Cow::Owned([STYLE, self.style].concat()),
                 "data" => Cow::Borrowed(data.as_str()),
                 "policy" => Cow::Borrowed(self.policy),
+                "back" => Cow::Borrowed(self.back.as_str()),
+                "made_by" => Cow::Borrowed(self.made_by.as_str()),
                 "script" => Cow::Borrowed(script.as_str()),
                 other => unreachable!("unknown placeholder in the template: {other}"),
             });

@@ -39,7 +39,7 @@ pub use parts::{Event, NoticePicture, Picture, Step, ViolationPicture};
 pub(crate) use state::{ActorChange, ActorState};
 pub use state::{Change, Splice, State, Waiting};
 #[doc(hidden)]
-pub use statistics::{Bar, Cell, Survey};
+pub use statistics::{Bar, Cell, Survey, table};
 pub use story::{story_after, story_first, with_story};
 pub use trace::{trace_json, trace_text};
 pub use wrap::paragraph;

@@ -2,6 +2,7 @@
 //! written by hand. Tests check the pictures of all regressions against it.
 
 use crate::captions::Captions;
+use crate::remarks::WrongField;
 use crate::story::Story;
 use crate::{Change, LogEntry};
 use highwater_base::verdict::{CLEAN, VIOLATED};
@@ -70,6 +71,9 @@ pub struct Picture {
     pub violations: Vec<ViolationPicture>,
     /// Rules that would have prevented the first violation; empty if none is known.
     pub remedies: Vec<RemedyPicture>,
+    /// The fields that the first of them would have left otherwise, in its step.
+    #[serde(skip)]
+    pub(crate) wrong_fields: Vec<WrongField>,
     /// Invariants that were not checked, although they could have been.
     pub not_checked: Vec<String>,
     /// Invariants without a verdict, because the checker reached a limit.

@@ -268,6 +268,8 @@ impl Recorder {
             let cells = actor.cells.iter().map(|(name, value)| ((*name).to_owned(), value.clone()));
             ActorState {
                 looks: actor.looks,
+                epoch: actor.epoch,
+                group: actor.group.clone(),
                 cells: cells.collect(),
                 marks: actor.marks.clone(),
                 log: ends.last().copied().unwrap_or_default(),
@@ -402,6 +404,7 @@ impl Recorder {
             stall: story.stall.take(),
             messages: story.into_messages(),
             remedies: Vec::new(),
+            wrong_fields: Vec::new(),
             scenario: file.to_json(),
             rust_test: Default::default(),
             captions,

@@ -27,12 +27,36 @@ pub(super) struct Remark {
     pub words: String,
 }
 
-/// A remark for each field that the harmful step leaves otherwise than it would under a remedy.
+/// A field that the harmful step leaves otherwise than it would under a remedy.
+#[derive(Clone, Debug)]
+pub(crate) struct WrongField {
+    pub name: String,
+    /// Its value before the step, if the step changes it.
+    pub old: Option<String>,
+    pub wrong: String,
+    pub right: String,
+}
+
+impl WrongField {
+    pub(crate) fn should_not_change(&self) -> bool {
+        self.old.as_ref() == Some(&self.right)
+    }
+
+    fn in_words(&self) -> String {
+        let Self { name, old, wrong, right } = self;
+        let old = old.as_ref().map_or_default(|old| format!("{old} → "));
+        let due =
+            if self.should_not_change() { "not change".into() } else { format!("be {right}") };
+        format!("{name}: {old}{wrong}, but should {due}")
+    }
+}
+
+/// The fields that the harmful step leaves wrong, and the remarks on that step.
 pub(super) fn harm<M: Checked>(
     scenario: &Scenario<M>,
     annotations: &Annotations<M>,
     remedy: &Remedy<M>,
-) -> Option<Vec<Remark>> {
+) -> Option<(Vec<WrongField>, Vec<Remark>)> {
     let (model, step) = (&scenario.model, remedy.harm?);
     let (operation, earlier) = scenario.operations[..step].split_last()?;
     let mut state = model.start(scenario.start)?;
@@ -53,24 +77,22 @@ pub(super) fn harm<M: Checked>(
     let [runs, should_run] = [&wrong, &right].map(|it| NodeText(&it[actor]).memory().is_some());
     if runs != should_run {
         let words = if runs { "runs, but should stop" } else { "stops, but should run" };
-        return Some(vec![Remark { step, kind: &HARM, actor, words: words.into() }]);
+        return Some((Vec::new(), vec![Remark { step, kind: &HARM, actor, words: words.into() }]));
     }
     // A disk usually repeats a part of the memory.
     if fields.iter().any(|[name, ..]| name.starts_with(NodeText::MEMORY)) {
         fields.retain(|[name, ..]| name.starts_with(NodeText::MEMORY) || name == NodeText::TIMERS);
     }
-    let remarks = fields.into_iter().take(FIELDS_MAX).map(|[path, wrong, right]| {
-        let name = NodeText::relative(NodeText::MEMORY, &path);
-        let words = match changes.iter().find(|it| it[0] == path) {
-            Some([_, old, _]) if *old == right => {
-                format!("{name}: {old} → {wrong}, but should not change")
-            }
-            Some([_, old, _]) => format!("{name}: {old} → {wrong}, but should be {right}"),
-            None => format!("{name}: {wrong}, but should be {right}"),
-        };
-        Remark { step, kind: &HARM, actor, words }
+    let fields = fields.into_iter().take(FIELDS_MAX).map(|[path, wrong, right]| WrongField {
+        name: NodeText::relative(NodeText::MEMORY, &path).into(),
+        old: changes.iter().find(|it| it[0] == path).map(|[_, old, _]| old.clone()),
+        wrong,
+        right,
     });
-    Some(remarks.collect())
+    let fields: Vec<_> = fields.collect();
+    let remark = |it: &WrongField| Remark { step, kind: &HARM, actor, words: it.in_words() };
+    let remarks = fields.iter().map(remark).collect();
+    Some((fields, remarks))
 }
 
 /// Whether the same operation fails in the same way, however wrong the clocks are.

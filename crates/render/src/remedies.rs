@@ -59,7 +59,9 @@ impl Picture {
         if let Some(annotations) = &Annotations::of(&scenario.model) {
             let mut all = self.late_messages();
             let harm = caught(|| remarks::harm(scenario, annotations, found.first()?));
-            all.extend(harm.ok().flatten().unwrap_or_default());
+            let (fields, remarks) = harm.ok().flatten().unwrap_or_default();
+            self.wrong_fields = fields;
+            all.extend(remarks);
             if let Some(failure) = failure.filter(|_| found.is_empty()) {
                 // The step that panics would do so again.
                 let panics = failure.property() == NO_PANIC && failure.phase == Phase::Operations;

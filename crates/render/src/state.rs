@@ -28,6 +28,10 @@ pub struct State {
 pub struct ActorState {
     /// The look of the actor's lane.
     pub looks: Looks,
+    /// The latest epoch that it knows of; `None` if there are none.
+    pub epoch: Option<i64>,
+    /// The actors that it takes for the deciding group; empty if it has no such view.
+    pub group: Vec<usize>,
     /// Other facts about the actor: names and values.
     pub cells: Vec<(String, String)>,
     /// The offsets of the legend's marks in the log, in the same order.
@@ -105,6 +109,12 @@ changes! {
     ActorChange of ActorState {
         /// The look of the actor's lane.
         looks: Looks,
+        /// The latest epoch that it knows of. JSON has it among the cells.
+        #[serde(skip)]
+        epoch: Option<i64>,
+        /// The actors that it takes for the deciding group. JSON has it in the story.
+        #[serde(skip)]
+        group: Vec<usize>,
         /// Other facts about the actor, as name and value.
         cells: Vec<(String, String)>,
         /// The offsets of the legend's marks in its log, in that order; null for a mark that it lacks.

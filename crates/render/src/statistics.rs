@@ -1,8 +1,7 @@
 //! An HTML page for statistics of an engine, with bars and tables.
 
 use crate::{document, escaped};
-use highwater_base::page::DOCUMENT_STYLE;
-use highwater_base::page::STYLE;
+use highwater_base::page::{framed, with_code};
 
 /// A page that is filled section by section.
 #[derive(Clone, Debug)]
@@ -36,6 +35,8 @@ pub struct Cell {
     pub page: Option<String>,
     /// Whether this result is a problem.
     pub is_bad: bool,
+    /// Whether the words are ours, and have code between backticks.
+    pub has_code: bool,
 }
 
 impl Survey {
@@ -80,41 +81,7 @@ impl Survey {
             return;
         }
         self.begin(heading, note);
-        let head = head.iter().map(|name| format!("<th scope=\"col\">{}</th>", escaped(name)));
-        self.body.push_str("<div class=\"scroll\"><table class=\"matrix\"><tr>");
-        self.body.extend(head);
-        self.body.push_str("</tr>");
-        for row in rows {
-            self.body.push_str("<tr>");
-            for Cell { words, page, is_bad } in row {
-                let bad = if *is_bad { " class=\"bad\"" } else { "" };
-                let words = escaped(words);
-                let words = match page {
-                    Some(page) => format!("<a href=\"{}\">{words}</a>", escaped(page)),
-                    None => words,
-                };
-                self.body.push_str(&format!("<td{bad}>{words}</td>"));
-            }
-            self.body.push_str("</tr>");
-        }
-        self.body.push_str("</table></div>");
-    }
-
-    /// Links to pages: text and address.
-    pub fn links<'p>(
-        &mut self,
-        heading: &str,
-        pages: impl ExactSizeIterator<Item = (&'p str, &'p str)>,
-    ) {
-        if pages.len() == 0 {
-            return;
-        }
-        self.begin(heading, "");
-        let link =
-            |(name, page)| format!("<li><a href=\"{}\">{}</a></li>", escaped(page), escaped(name));
-        self.body.push_str("<ul class=\"links\">");
-        self.body.extend(pages.map(link));
-        self.body.push_str("</ul>");
+        self.body.push_str(&table(head, rows));
     }
 
     fn begin(&mut self, heading: &str, note: &str) {
@@ -132,16 +99,35 @@ impl Survey {
     /// The page with the HTML `head` in place of its title and its sentence.
     pub fn html_after(&self, head: &str) -> String {
         let Self { title, lead, body } = self;
-        let [title, lead] = [title, lead].map(|it| escaped(it));
-        let layout = include_str!("page/result.css");
-        format!(
-            "<!doctype html>\n<html lang=\"en\"><head><meta charset=\"utf-8\">\
-             <meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\
-             <link rel=\"icon\" href=\"data:,\"><title>{title} · Highwater</title>\
-             <style>{STYLE}{DOCUMENT_STYLE}{layout}</style></head><body>\
-             <header class=\"site\"><p><b>Highwater</b> {lead}</p></header>\
-             <main class=\"result\">{head}<div class=\"sections\">{body}</div></main></body></html>\n"
-        )
+        let main =
+            format!("<main class=\"result\">{head}<div class=\"sections\">{body}</div></main>");
+        framed([title, lead], include_str!("page/result.css"), &main)
+    }
+}
+
+/// The HTML of a table with its header and rows.
+pub fn table(head: &[String], rows: &[Vec<Cell>]) -> String {
+    let head: String =
+        head.iter().map(|name| format!("<th scope=\"col\">{}</th>", escaped(name))).collect();
+    let cell = |Cell { words, page, is_bad, has_code }: &Cell| {
+        let bad = if *is_bad { " class=\"bad\"" } else { "" };
+        let words = if *has_code { with_code(words) } else { escaped(words) };
+        match page {
+            Some(page) => format!("<td{bad}><a href=\"{}\">{words}</a></td>", escaped(page)),
+            None => format!("<td{bad}>{words}</td>"),
+        }
+    };
+    let rows: String = rows
+        .iter()
+        .map(|row| format!("<tr>{}</tr>", row.iter().map(cell).collect::<String>()))
+        .collect();
+    format!("<div class=\"scroll\"><table class=\"matrix\"><tr>{head}</tr>{rows}</table></div>")
+}
+
+impl Cell {
+    /// A sentence of ours, whose parts between backticks are code.
+    pub fn prose(words: String) -> Self {
+        Self { has_code: true, ..words.into() }
     }
 }
 

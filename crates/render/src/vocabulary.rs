@@ -29,6 +29,7 @@ fn values() -> Value {
         "noValue": vocabulary::NO_VALUE,
         "beforeEpoch": vocabulary::BEFORE_EPOCH,
         "goal": vocabulary::THE_GOAL,
+        "late": remarks::LATE.name,
         "repeated": later_phase::REPEATED.name,
         "stallHeading": events::STALL_HEADING.name,
         "stallWaits": events::STALL_WAITS.name,

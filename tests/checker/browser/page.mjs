@@ -8,6 +8,7 @@ import { mkdirSync, readFileSync, readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { flawsOf } from './flaws.mjs';
+import { isInSight } from './harness.mjs';
 import { flawsOfStall } from './stall.mjs';
 
 const [playwrightFolder, htmlFolder, screenshotFolder] = process.argv.slice(2);
@@ -82,6 +83,8 @@ async function testPage(name, say) {
     await screenshot(page, name, 'desktop-light');
     await (isReplay ? testReplay(page, say) : testIndex(page, say));
     await testNames(page, say);
+    const prose = await page.locator('.head, #step').allInnerTexts();
+    say(!prose.join().includes('`'), 'backticks show raw');
     await testContrast(page, say, 'light');
     if (name === 'nodes-with-log.html') await testOddPictures(page, say, name);
     return milliseconds;
@@ -139,21 +142,6 @@ function shownState(page) {
   }));
 }
 
-/** Whether an element is visible in the window, and in the scrolling boxes around it. */
-function isInSight(page, selector) {
-  return page.evaluate((wanted) => {
-    const part = document.querySelector(wanted);
-    if (!part) return false;
-    const { left, right, top, bottom } = part.getBoundingClientRect();
-    const boxes = [{ left: 0, top: 0, right: innerWidth, bottom: innerHeight }];
-    for (let box = part.parentElement; box; box = box.parentElement) {
-      if (/auto|scroll|hidden/.test(getComputedStyle(box).overflowY)) boxes.push(box.getBoundingClientRect());
-    }
-    const isWide = boxes.every((box) => right > box.left && left < box.right);
-    return isWide && bottom > top && boxes.every((box) => top >= box.top - 1 && bottom <= box.bottom + 1);
-  }, selector);
-}
-
 async function testReplay(page, say) {
   const picture = await page.evaluate(() => JSON.parse(document.querySelector('#picture').textContent));
   const { steps, violations, actors, legend } = picture;
@@ -167,6 +155,7 @@ async function testReplay(page, say) {
   say(await isInSight(page, '#evidence'), 'the evidence is not in sight at first');
   if (violations.length > 0) {
     say(await isInSight(page, '#eyebrow .violated'), 'the verdict is not in sight at first');
+    say(await isInSight(page, '#story .last'), 'the end of the story is not in sight at first');
     const isStall = picture.kinds.some(({ name }) => name === 'stall_heading') && violations[0].phase === 'recovery';
     say(
       await isInSight(page, isStall ? '#plot .violation' : '#violation-mark .rule, #violation-mark'),

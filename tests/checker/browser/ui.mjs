@@ -6,48 +6,21 @@
 // `walk` takes back the last steps, takes harmless ones instead, and saves the run. PROGRAM must replay it with the
 // same result.
 
-import { spawn, spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
-import { pathToFileURL } from 'node:url';
+import { spawnSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { flawsOf } from './flaws.mjs';
+import { LIMIT, launch, scratch, start } from './harness.mjs';
 
 const [playwrightFolder, ...programs] = process.argv.slice(2);
 if (!playwrightFolder || programs.length === 0 || programs.length % 3 !== 0) {
   console.error('usage: node ui.mjs PLAYWRIGHT_CORE_FOLDER TEST PROGRAM SCENARIO [TEST PROGRAM SCENARIO ...]');
   process.exit(2);
 }
-const { chromium } = await import(pathToFileURL(resolve(playwrightFolder, 'index.mjs')));
-const browser = await chromium.launch({
-  executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium',
-  args: ['--no-sandbox'],
-});
-const scratch = mkdtempSync(join(tmpdir(), 'highwater-ui-'));
-
-/** No program may keep this waiting for ever. */
-const LIMIT = { timeout: 600_000, killSignal: 'SIGKILL' };
+const browser = await launch(playwrightFolder);
 
 function expect(isSo, what) {
   if (!isSo) throw new Error(what);
-}
-
-/** Starts `ui`. Returns its address, and a function that ends it. */
-function start(program, file) {
-  const server = spawn(program, ['ui', file], { ...LIMIT, stdio: ['ignore', 'pipe', 'inherit'] });
-  const end = () =>
-    new Promise((done) => {
-      server.once('exit', done);
-      // It may have ended already.
-      if (!server.kill('SIGINT')) done();
-    });
-  return new Promise((done, fail) => {
-    server.once('exit', (code) => fail(new Error(`${program} ui ended with ${code}`)));
-    server.stdout.on('data', (said) => {
-      const address = /open (\S+)/.exec(said)?.[1];
-      if (address) done({ address, end });
-    });
-  });
 }
 
 /** Opens the page of `ui`, and checks the picture of the run. */
@@ -172,5 +145,4 @@ for (let place = 0; place < programs.length; place += 3) {
   await server?.end();
 }
 await browser.close();
-rmSync(scratch, { recursive: true });
 process.exit(failed === 0 ? 0 : 1);

@@ -1,7 +1,7 @@
 //! `ui` as seen by a browser, by another program of this machine, and by a foreign page.
 
-use crate::support::command::{Folder, LIMIT, executable, run, until};
-use crate::support::files::regression;
+use crate::support::command::{Folder, LIMIT, Printed, executable, run, until};
+use crate::support::files::{regression, same_as_file};
 use predicates::str::contains;
 use serde_json::{Value, json};
 use std::fs::File;
@@ -89,6 +89,8 @@ fn only_requests_with_the_key_are_answered() {
     assert_eq!(status, 200);
     assert!(text.contains("<!doctype html>") || text.contains("<!DOCTYPE html>"));
 
+    assert_eq!(get(page.trim_end_matches('/'), &[&known]), nothing(307));
+
     // Without the token, a client learns nothing.
     for path in ["/", "/favicon.ico", "/00000000000000000000000000000000/", "//", &page[..20]] {
         assert_eq!(get(path, &[&known]), nothing(403), "{path}");
@@ -153,6 +155,57 @@ fn saved_scenarios_can_be_replayed() {
     folder.write("run.json", run["scenario"].as_str().unwrap());
     let replay = folder.command("replay run.json").assert();
     replay.stdout(contains(offers[place]["words"].as_str().unwrap()));
+}
+
+/// The scenario of a run as the page saves it, after a step with these first words, if any.
+fn scenario_after(server: &Server, scenario: &str, step: Option<&str>, has_ended: bool) -> String {
+    let asked = |what, question| server.ask(what, &question).1.parse::<Value>().unwrap();
+    let here = asked("here", json!({"scenario": scenario}));
+    let take = step.map(|words| {
+        let mut offers = here["offers"].as_array().unwrap().iter();
+        offers.position(|it| it["words"].as_str().unwrap().starts_with(words)).expect(words)
+    });
+    let question = json!({"scenario": scenario, "take": take.as_slice(), "has_ended": has_ended});
+    asked("run", question)["scenario"].as_str().unwrap().into()
+}
+
+#[test]
+fn all_saved_forms_show_a_violation_after_the_operations() {
+    let server = Server::start(&[]);
+    let start: Value = server.ask("start", &Value::Null).1.parse().unwrap();
+    let mut scenario = start["runs"][0]["scenario"].as_str().unwrap().to_owned();
+    for step in ["submit k0=v1 LEADER", "elect node-2"] {
+        scenario = scenario_after(&server, &scenario, Some(step), false);
+    }
+    assert_eq!(scenario_after(&server, &scenario, None, true), scenario);
+    let folder = Folder::new();
+    folder.write("run.json", &scenario);
+    let replayed = folder.run("replay run.json --json", 0).json();
+    assert_eq!(replayed["verdict"], "violated");
+    assert_ne!(replayed["violations"][0]["phase"], "operations");
+
+    let saved = |form| server.ask(form, &json!({"scenario": scenario})).1;
+    let page = saved("page");
+    let data = page.split("id=\"picture\">").nth(1).unwrap().split("</script>").next().unwrap();
+    assert_eq!(data.parse::<Value>().unwrap()["violations"], replayed["violations"]);
+    assert_eq!(saved("mermaid"), folder.run("replay run.json --mermaid", 0).text());
+    // CI compiles this test, and requires that it fails.
+    same_as_file("tests/compatibility/generated/saved.rs", &saved("rust-test"));
+}
+
+#[test]
+fn an_unchanged_finding_is_saved_as_it_was() {
+    let server = Server::start(&[]);
+    // Another invariant is violated first, or none before the recovery.
+    for name in [
+        "published-committed-prefix-agreement-isr-members-disagree.json",
+        "hardened-without-replace-fenced-leader.json",
+    ] {
+        let file = std::fs::read_to_string(regression(name)).unwrap();
+        for has_ended in [false, true] {
+            assert_eq!(scenario_after(&server, &file, None, has_ended), file, "{name}");
+        }
+    }
 }
 
 #[test]

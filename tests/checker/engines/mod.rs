@@ -7,6 +7,7 @@ mod explore;
 mod explore_distributed;
 mod explore_on_disk;
 mod explore_small;
+mod goals;
 mod live;
 mod live_random;
 mod live_resume;

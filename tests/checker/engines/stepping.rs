@@ -1,14 +1,13 @@
 //! Manual steps through a model: offered operations, the status of properties, and the look ahead.
 
 use crate::support::files::project;
-use highwater::invariants::Selection;
 use highwater::isr::IsrModel;
 use highwater::kip::{KipModel, Preset};
 use highwater::model::Checked;
 use highwater::prelude::*;
 use highwater::run::{Scenario, run};
 use highwater::scenario::ScenarioFile;
-use highwater_engine::walk::{Goal, going_on, look_ahead, offers, statements_after};
+use highwater_engine::walk::{Goal, going_on, look_ahead, offers};
 
 operations! {
     enum Step {
@@ -88,7 +87,7 @@ fn a_violation_three_steps_ahead_is_found() {
         let violated = run(&file.scenario, file.usual()).failures[0].operation;
         let first = file.scenario.operations[..violated - 3].to_vec();
         let before = file.scenario.with(first);
-        let ahead = look_ahead(&before, file.usual(), None, 100_000, &|| true);
+        let ahead = look_ahead(&before, file.usual(), None, 100_000, &|| true).unwrap();
         let found = ahead.found.unwrap_or_else(|| panic!("{name}: {} states", ahead.states));
         assert!((1..=3).contains(&found.take.len()), "{name}: {found:?}");
         let there = going_on(&ScenarioFile::new(before), None, &found.take).unwrap().scenario;
@@ -101,24 +100,6 @@ fn a_violation_three_steps_ahead_is_found() {
     check(&IsrModel::default(), "hardened-without-epoch-check");
 }
 
-#[test]
-fn the_path_to_a_goal_reaches_it() {
-    let scenario = ScenarioFile::new(Scenario::new(IsrModel::default(), Vec::new()));
-    let goal = Goal::parse("node-2 leads, HW >= 1, not node-1 down").unwrap();
-    assert!(!goal.is_met(&statements_after(&scenario.scenario)));
-    let ahead = look_ahead(&scenario.scenario, Selection::NONE, Some(&goal), 1_000_000, &|| true);
-    let found = ahead.found.unwrap();
-    let there = going_on(&scenario, None, &found.take).unwrap();
-    assert!(goal.is_met(&statements_after(&there.scenario)));
-    assert_eq!(found.words.len(), found.take.len());
-}
-
-#[test]
-fn an_invalid_goal_is_refused_with_a_reason() {
-    assert!(Goal::parse(" , ").unwrap_err().contains("no condition"));
-    assert!(Goal::parse("HW >= two").unwrap_err().contains("\"two\""));
-}
-
 /// `docs/reference/explorer.md` is correct.
 #[test]
 fn the_tour_of_the_explorer_is_correct() {
@@ -127,7 +108,7 @@ fn the_tour_of_the_explorer_is_correct() {
     let file = ScenarioFile::read(&KipModel::of(Preset::Kip101), &file).unwrap();
     let eighth = going_on(&file, Some(8), &[]).unwrap();
     let ahead = |file: &ScenarioFile<_>, goal: Option<&Goal>| {
-        look_ahead(&file.scenario, file.usual(), goal, 100_000, &|| true)
+        look_ahead(&file.scenario, file.usual(), goal, 100_000, &|| true).unwrap()
     };
     assert_eq!(ahead(&eighth, None).found.unwrap().take.len(), 3);
 
@@ -149,7 +130,7 @@ fn a_violation_that_changes_nothing_is_seen_ahead() {
     let file = root.join("hardened-without-lease-owner.json");
     let file = ScenarioFile::read(&IsrModel::default(), &file).unwrap();
     let before = going_on(&file, Some(2), &[]).unwrap().scenario;
-    let ahead = look_ahead(&before, file.usual(), None, 1_000, &|| true);
+    let ahead = look_ahead(&before, file.usual(), None, 1_000, &|| true).unwrap();
     assert_eq!(ahead.found.unwrap().take.len(), 1);
     let all = offers(&before, file.usual()).unwrap();
     let harmful = all.iter().filter(|offer| !offer.violates.is_empty());
@@ -164,23 +145,11 @@ fn violations_after_quiescence_are_shown_ahead() {
     let file = ScenarioFile::read(&IsrModel::default(), &file).unwrap();
     let ahead = |keep| {
         let so_far = going_on(&file, Some(keep), &[]).unwrap().scenario;
-        look_ahead(&so_far, file.usual(), None, 2_000, &|| true)
+        look_ahead(&so_far, file.usual(), None, 2_000, &|| true).unwrap()
     };
     let whole = ahead(file.scenario.operations.len());
     assert!(whole.if_left.starts_with("recovery: "), "{whole:?}");
     let before = ahead(file.scenario.operations.len() - 1);
     assert_eq!(before.if_left, "");
     assert!(before.found.unwrap().is_at_the_end);
-}
-
-#[test]
-fn a_goal_with_unknown_names_is_no_proof() {
-    let scenario = Scenario::new(IsrModel::default(), Vec::new());
-    let ahead = |goal| {
-        let goal = Goal::parse(goal).unwrap();
-        look_ahead(&scenario, Selection::NONE, Some(&goal), 500, &|| true)
-    };
-    assert_eq!(ahead("node-2 laeds").unheard, ["laeds"]);
-    assert_eq!(ahead("HW >= 99").unheard, Vec::<String>::new());
-    assert!(ahead("node-1 leads").found.unwrap().take.is_empty(), "it is so from the beginning");
 }

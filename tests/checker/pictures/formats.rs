@@ -392,7 +392,7 @@ fn parts_of(value: &Value) -> impl Iterator<Item = &Value> {
 fn the_generated_rust_test_is_up_to_date() {
     let file = "corpus/regressions/published-acked-durability-acked-not-in-history.json";
     let text = command().args(["replay", "--rust-test"]).arg(project(file)).assert().code(0).text();
-    files::same_as_file("tests/compatibility/generated/rust_test.rs", &text);
+    files::same_as_file("tests/compatibility/generated/replayed.rs", &text);
     // No text in a scenario can end its string literal too early.
     let text = hostile().rust_test();
     let fence = text.split("r#").nth(1).unwrap().split('"').next().unwrap();

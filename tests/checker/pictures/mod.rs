@@ -3,4 +3,5 @@
 mod formats;
 mod long_runs;
 mod page_files;
+mod sentences;
 mod story;

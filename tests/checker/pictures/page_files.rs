@@ -1,7 +1,7 @@
 //! A command writes all its pages or none, and overwrites only pages and empty files.
 
-use crate::support::command::{Folder, command};
-use crate::support::files::{files, regression};
+use crate::support::command::{Folder, Printed, SHRINK_ALL, command, night_of};
+use crate::support::files::{files, project, regression};
 use highwater_base::test_size::sized;
 use predicates::str::contains;
 use std::path::PathBuf;
@@ -54,6 +54,34 @@ fn an_empty_file_is_no_obstacle_to_a_page() {
     assert_eq!(std::fs::read(page.path()).unwrap(), b" ");
 }
 
+#[test]
+fn a_name_without_an_extension_is_a_folder() {
+    let folder = Folder::new();
+    let file = project("tests/isr/excess-losses.json");
+    let text = folder.command("replay --html stall").arg(file).assert().code(0).text();
+    assert!(folder.read("stall/excess-losses.html").starts_with("<!doctype html>"));
+    assert!(!text.contains("--html"), "{text}");
+}
+
+#[test]
+fn a_night_names_all_its_saved_runs() {
+    let folder = Folder::new();
+    let line = format!(
+        "nightly --without match-before-join --seed 0 --out out {SHRINK_ALL} {}",
+        night_of(20_000)
+    );
+    let text = folder.run(&line, 1).text();
+    let mut saved = files(folder.path("out/findings"));
+    saved.retain(|it| it.extension().is_some_and(|it| it == "json"));
+    assert!(saved.len() > 1 && text.contains("with this cause"), "{text}");
+    for file in saved {
+        let stem = file.file_stem().unwrap().to_str().unwrap();
+        for summary in ["summary.md", "summary.json", "index.html"] {
+            assert!(folder.read(&format!("out/{summary}")).contains(stem), "{summary}: {stem}");
+        }
+    }
+}
+
 /// The coverage has a page of its own, which links to all findings.
 #[test]
 fn coverage_pages_link_to_findings() {
@@ -82,11 +110,16 @@ fn coverage_pages_link_to_findings() {
         for words in words {
             assert!(page.contains(words), "{name}: {words}");
         }
+        assert!(page.contains(&format!(" {name} {arguments} --html pages</code>")), "{name}");
         let links: Vec<_> = page.split("<a href=\"").skip(1).collect();
         assert!(!links.is_empty(), "{name}");
         for link in links {
             let target = link.split('"').next().unwrap();
-            assert!(folder.path("pages").join(target).is_file(), "{name}: {target}");
+            let finding = folder.read(&format!("pages/{target}"));
+            assert!(
+                finding.contains(&format!("id=\"back\" href=\"{name}.html\"")),
+                "{name}: {target}"
+            );
         }
     }
 }

@@ -113,3 +113,21 @@ fn a_late_packet_of_a_model_with_a_clock_is_named() {
     let is_named = last.contains("node-1 receives a snapshot");
     assert!(is_named && last.contains("from node-2 (late: sent in step 2"), "{last}");
 }
+
+#[test]
+fn a_repeated_message_is_a_copy_and_its_harm_is_whole() {
+    let picture = replayed(&regression("isr-distributed-without-keep-proposal.json"));
+    let lines = list(&picture["story"]["lines"]);
+    let harm = lines.iter().find(|it| it["is_harm"] == true).unwrap();
+    let event = harm["event"].as_str().unwrap();
+    let (_, first) = event.split_once("; the same arrived in step ").expect(event);
+    let first: u64 = first.trim_end_matches(')').parse().unwrap();
+    let original = lines.iter().find(|it| it["step"] == first).unwrap()["event"].as_str().unwrap();
+    assert!(event.contains("receives Metadata #") && event.contains("(a copy: "), "{event}");
+    assert_eq!(event.split(" (").next(), original.split(" (").next());
+    let point = list(&harm["effects"]).last().unwrap().as_str().unwrap();
+    assert!(
+        point.contains("role.proposal: … → None") && point.ends_with("should not change"),
+        "{point}"
+    );
+}

@@ -18,7 +18,7 @@ fn a_limit_in_some_runs_is_undecided_and_saves_the_first() {
     for (line, out) in [(SEARCH, "findings"), (NIGHT, "out")] {
         let folder = Folder::new();
         let text = run(&folder, line, "flood", 3).words();
-        assert!(text.contains("a limit of the model ended them early"), "{text}");
+        assert!(text.contains("a limit of the model ended the run early"), "{text}");
         let mut saved = files(folder.path(out));
         saved.retain(|it| it.file_name().unwrap().to_string_lossy().starts_with("undecided-"));
         assert_eq!(saved.len(), 1, "{text}");

@@ -59,7 +59,7 @@ impl Layout {
     }
 
     /// The characters that are not inside brackets or quotes, with their positions. They include the outermost brackets.
-    fn outermost(self, text: &str) -> impl Iterator<Item = (usize, char)> {
+    pub fn outermost(self, text: &str) -> impl Iterator<Item = (usize, char)> {
         let (mut depth, mut is_quoted, mut is_escaped) = (0_usize, false, false);
         text.char_indices().filter(move |&(at, letter)| {
             match letter {

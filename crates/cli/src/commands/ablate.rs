@@ -5,7 +5,7 @@ use crate::lab::options::{ModelArguments, require_writable, thread_pool};
 use crate::lab::output::{print, print_json};
 use crate::lab::pages::Pages;
 use crate::lab::{Exit, Failed, interrupt, parse};
-use crate::report::survey::{self, FindingPage};
+use crate::report::survey;
 use crate::report::{Finding, fixed_in_words};
 use clap::Args;
 use highwater_base::text::{counted, expected, table};
@@ -121,7 +121,7 @@ impl Ablate {
         result: &Value,
     ) -> Result<(), Failed> {
         let Some(folder) = &self.html else { return Ok(()) };
-        let mut pages = Pages::default();
+        let (mut pages, list) = (Pages::default(), folder.join("ablate.html"));
         let mut found = Vec::new();
         for row in rows {
             let Some(((_, shrunk), file)) = row.ablation.caught_by().zip(row.file.as_deref())
@@ -129,11 +129,10 @@ impl Ablate {
                 continue;
             };
             let finding = Finding::new(&shrunk.case, None);
-            let page = pages.add_of(folder, file, Picture::of(&finding.file))?;
-            found.push(FindingPage { name: row.name.to_owned(), ..page });
+            found.push((row.name, pages.add_of(&list, file, Picture::of(&finding.file))?));
         }
         let survey = survey::of_ablation(&model.title(), result, &found);
-        pages.add(folder.join("ablate.html"), &survey)?;
+        pages.add(list, &survey)?;
         pages.publish(!self.json)
     }
 

@@ -16,7 +16,7 @@ use crate::lab::pages::Pages;
 use crate::lab::typed::Typed;
 use crate::lab::workers::{TEAM, WorkerOptions};
 use crate::lab::{Exit, Failed, Lab, interrupt, memory};
-use crate::report::{ExploreReport, Finding, Summary, next_steps, survey, unsaved};
+use crate::report::{ExploreReport, Finding, FindingRow, Summary, next_steps, unsaved};
 use bytesize::ByteSize;
 use clap::Args;
 use highwater_base::own_files::cannot_write;
@@ -377,8 +377,9 @@ impl Explore {
         if let Some(finding) = findings.first() {
             let picture = Picture::of(&finding.file);
             text += &story_after(runs, &picture, TEXT_WIDTH);
-            let next =
-                |file: &String| next_steps(&finding.file, &picture, file.as_ref(), &self.out);
+            let next = |file: &String| {
+                next_steps(&finding.file, &picture, [file.as_ref(), &self.out], self.html.is_some())
+            };
             text.extend(files.first().map(next));
         }
         print(&text)
@@ -388,19 +389,20 @@ impl Explore {
     fn save<M: Checked>(
         &self,
         findings: &[Finding<M>],
-        survey: &dyn Fn(&[survey::FindingPage]) -> String,
+        survey: &dyn Fn(&[FindingRow]) -> String,
     ) -> Result<Vec<String>, Failed> {
         let (mut pages, mut found) = (Pages::default(), Vec::new());
+        let list = self.html.as_ref().map(|folder| folder.join("explore.html"));
         let save = |finding: &Finding<M>| {
             let file = finding.save(&self.out).map_err(|error| cannot_write(&self.out, &error))?;
-            if let Some(folder) = &self.html {
-                found.push(pages.add_of(folder, &file, Picture::of(&finding.file))?);
+            if let Some(list) = &list {
+                found.push(pages.add_of(list, &file, Picture::of(&finding.file))?);
             }
             Ok(file.display().to_string())
         };
         let files = findings.iter().map(save).collect::<Result<Vec<_>, Failed>>()?;
-        if let Some(folder) = &self.html {
-            pages.add(folder.join("explore.html"), &survey(&found))?;
+        if let Some(list) = list {
+            pages.add(list, &survey(&found))?;
         }
         pages.publish(!self.json)?;
         Ok(files)

@@ -280,7 +280,6 @@ impl Nightly {
         } else {
             let text = Text {
                 result: &result,
-                limits_sequences: self.sequences.is_some(),
                 shows_coverage: self.show_coverage,
                 summaries,
                 story: summary::story(&result, journal),

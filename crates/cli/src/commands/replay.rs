@@ -73,7 +73,7 @@ pub(crate) struct Replay {
     #[arg(long)]
     trace: bool,
 
-    /// Write a page that shows the run step by step; for several FILEs, into this folder
+    /// Write a page that shows the run step by step, as in page.html; a name without an extension is a folder
     #[arg(long, value_name = "OUT")]
     html: Option<PathBuf>,
 
@@ -190,7 +190,7 @@ impl Replay {
             }
             self.show(file, scenario, &picture)?;
             if let Some(place) = places.get(index) {
-                pages.add(place.clone(), &picture.html())?;
+                pages.add(place.clone(), &picture.html_of_command(None))?;
             }
             note(exit_of(&picture));
             if let Some(comes_back) = scenario.comes_back() {
@@ -230,7 +230,7 @@ impl Replay {
         if !picture.violations.is_empty() {
             let is_as_saved = !self.rules.are_given();
             return if is_as_saved {
-                next_steps(scenario, picture, file, file)
+                next_steps(scenario, picture, [file, file], self.html.is_some())
             } else {
                 String::new()
             };
@@ -259,13 +259,11 @@ impl Replay {
     fn places(&self, files: &[PathBuf]) -> Result<Vec<PathBuf>, Failed> {
         let Some(out) = &self.html else { return Ok(Vec::new()) };
         let mut names = BTreeSet::new();
+        let names_file = if out.exists() { !out.is_dir() } else { out.extension().is_some() };
+        let is_one_page = names_file && files.len() == 1 && !self.files[0].is_dir();
         let place = |file: &PathBuf| {
             let name = free_name(&mut names, input::name(file));
-            let place = if files.len() == 1 && !self.files[0].is_dir() {
-                out.clone()
-            } else {
-                out.join(name)
-            };
+            let place = if is_one_page { out.clone() } else { out.join(name) };
             Ok(PAGE.require_place(&place).map(|()| place)?)
         };
         files.iter().map(place).collect()

@@ -139,7 +139,7 @@ impl Shrink {
                 Some(it) => {
                     let run = it.coloured_text_of_a_finding(width());
                     let story = story_after(&run, &it, width());
-                    (run, story + &next_steps(&finding.file, &it, &file, &self.out))
+                    (run, story + &next_steps(&finding.file, &it, [&file, &self.out], false))
                 }
                 None => (
                     unshrunk::not_drawn(&finding.file.scenario.model, &case.failure, Some(&file)),

@@ -19,10 +19,11 @@ use crate::lab::any::AnyRegistration;
 use crate::lab::options::{Base, ModelArguments, ModelOption, draws, options, with_model_options};
 use crate::lab::parse::with_whole_lists;
 use crate::lab::registry::AnyCommand;
-use crate::lab::typed::Typed;
+use crate::lab::typed::{Typed, published_line};
 use crate::lab::{Exit, Failed, Lab, features};
 use clap::error::ErrorKind;
 use clap::{ArgMatches, Args, Command, FromArgMatches};
+use highwater_base::page;
 use highwater_base::text::program;
 use std::ffi::OsString;
 use std::mem::ManuallyDrop;
@@ -163,13 +164,16 @@ fn named_in(arguments: &[OsString]) -> Option<&str> {
     first.strip_prefix("--model=").or_else(|| words.next())
 }
 
+/// The seed of a command, if that was drawn at random.
+fn random_seed(matches: &ArgMatches) -> Option<u64> {
+    let is_random = matches.try_get_raw("seed").ok()??.eq(["random"]);
+    matches.try_get_one("seed").ok()?.copied().filter(|_| is_random)
+}
+
 /// Prints a random seed at once, because the run may be killed. Programs that read JSON may mix both streams.
 fn print_random_seed(matches: &ArgMatches) {
-    let is_random =
-        matches.try_get_raw("seed").is_ok_and(|it| it.into_iter().flatten().eq(["random"]));
     let is_json = matches!(matches.try_get_one("json"), Ok(Some(true)));
-    if let Ok(Some(seed)) = matches.try_get_one::<u64>("seed")
-        && is_random
+    if let Some(seed) = random_seed(matches)
         && !is_json
     {
         super::output::error(&format!("seed {seed}"));
@@ -190,6 +194,8 @@ pub(crate) fn run(lab: &Lab, arguments: Vec<OsString>) -> Result<Exit, Failed> {
     let Some((name, matches)) = matches.subcommand() else {
         return Err(Failed::from("no command is given; see --help"));
     };
+    let (innermost, its_matches) = matches.subcommand().unwrap_or((name, matches));
+    page::set_command(published_line(&arguments, random_seed(its_matches)));
     if let Some(own) = lab.commands.iter().find(|command| command.name() == name) {
         return own.run(matches, lab);
     }
@@ -197,7 +203,6 @@ pub(crate) fn run(lab: &Lab, arguments: Vec<OsString>) -> Result<Exit, Failed> {
         return Err(features::missing(name, feature));
     }
     // Model options belong to the innermost command.
-    let (innermost, its_matches) = matches.subcommand().unwrap_or((name, matches));
     let mut given = ModelArguments::of(its_matches, &options);
     if let Some(command) = command.find_subcommand(name) {
         given.typed = Typed::of(command, matches, &options);

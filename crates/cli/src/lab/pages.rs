@@ -3,8 +3,8 @@
 use crate::lab::Failed;
 use crate::lab::options::require_writable;
 use crate::lab::output::print;
-use crate::report::survey::FindingPage;
-use highwater_base::files::Together;
+use crate::report::FindingRow;
+use highwater_base::files::{Together, name_of};
 use highwater_base::own_files::cannot_write;
 use highwater_base::page::PAGE;
 use highwater_render::Picture;
@@ -44,19 +44,17 @@ impl Pages {
         Ok(self.0.add(file, html.as_bytes()).map_err(|error| cannot_write(&path, &error))?)
     }
 
-    /// Adds a page for a scenario, in `folder`, named after the scenario's `file`.
+    /// Adds a page for a scenario, named after the scenario's `file`. It links to the page `list`, in whose folder it is.
     pub(crate) fn add_of(
         &mut self,
-        folder: &Path,
+        list: &Path,
         file: &Path,
         picture: Picture,
-    ) -> Result<FindingPage, Failed> {
+    ) -> Result<FindingRow, Failed> {
         let picture = picture.in_file(file);
-        let name = file.file_stem().unwrap_or_default().to_string_lossy().into_owned();
-        let page = format!("{name}.html");
-        self.add(folder.join(&page), &picture.html())?;
-        let violated = picture.violations.into_iter().next();
-        Ok(FindingPage { name, page, invariant: violated.map_or(String::new(), |it| it.invariant) })
+        let page = format!("{}.html", file.file_stem().unwrap_or_default().display());
+        self.add(list.with_file_name(&page), &picture.html_of_command(Some(&name_of(list))))?;
+        Ok(FindingRow::of(&picture, page))
     }
 
     /// Writes all pages, and prints their paths if `is_told`.

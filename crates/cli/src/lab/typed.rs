@@ -3,8 +3,9 @@
 use crate::lab::options::ModelOption;
 use clap::ArgMatches;
 use clap::parser::ValueSource;
-use highwater_base::text::shell_quoted;
+use highwater_base::text::{published, shell_quoted};
 use highwater_engine::model::Scope;
+use std::ffi::OsString;
 
 /// The options of this command line.
 #[derive(Clone, PartialEq, Debug, Default)]
@@ -72,5 +73,40 @@ impl Typed {
                     .map_or(format!(" --{name}"), |it| format!(" --{name} {}", shell_quoted(it)))
             });
         format!("{command}{} {further}", kept.collect::<String>()).trim_end().into()
+    }
+}
+
+/// A command line for files. It has the `drawn` seed in place of a random one. The arguments of a driver, which follow
+/// `--`, may be secret, so `"$@"` stands for them.
+pub(crate) fn published_line(arguments: &[OsString], drawn: Option<u64>) -> String {
+    let own = arguments.iter().skip(1).take_while(|it| *it != "--");
+    let mut words: Vec<_> = own.map(|it| shell_quoted(&it.to_string_lossy())).collect();
+    let rest = if words.len() + 1 < arguments.len() { " -- \"$@\"" } else { "" };
+    if let Some(seed) = drawn {
+        if let Some(at) = words.iter().position(|it| it == "--seed") {
+            words.drain(at..at + 2);
+        }
+        words.retain(|it| *it != shell_quoted("--seed=random"));
+        words.push(format!("--seed {seed}"));
+    }
+    format!("{} {}{rest}", published(), words.join(" "))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_published_line_repeats_the_run_and_has_no_secret() {
+        for (typed, drawn, shown) in [
+            ("search --seed random --html a;b", Some(7), "search --html 'a;b' --seed 7"),
+            ("search --seed=random", Some(7), "search --seed 7"),
+            ("search --seed 3", None, "search --seed 3"),
+            ("play --driver d -- --password x", Some(7), "play --driver d --seed 7 -- \"$@\""),
+        ] {
+            let arguments: Vec<_> =
+                ["own"].into_iter().chain(typed.split(' ')).map(Into::into).collect();
+            assert_eq!(published_line(&arguments, drawn), format!("highwater {shown}"));
+        }
     }
 }

@@ -52,7 +52,10 @@ fn regressions<M: Checked>(
     let tests: Vec<_> = tests.filter_map(|file| file.canonicalize().ok()).collect();
     files.retain(|file| !file.canonicalize().is_ok_and(|file| tests.contains(&file)));
     if files.is_empty() {
-        return empty(journal, format!("no scenarios to replay in {}", folder.display()));
+        return empty(
+            journal,
+            format!("no scenarios to replay in {}; keep findings there", folder.display()),
+        );
     }
     let (mut counts, mut changed) = (Counts::default(), Vec::new());
     for file in files.iter().take_while(|_| (journal.proceed)()) {
@@ -121,7 +124,10 @@ fn inputs<M: Checked>(
         !name_of(file).starts_with('.') && file.extension().is_none_or(|it| it != "md")
     });
     if files.is_empty() {
-        return empty(journal, format!("no inputs in {}", folder.display()));
+        return empty(
+            journal,
+            format!("no inputs in {}; `corpus generate` writes some", folder.display()),
+        );
     }
     let mut counts = Counts::default();
     for file in files.iter().take_while(|_| (journal.proceed)()) {

@@ -114,8 +114,13 @@ impl<M: Checked> SavedRuns<M> {
         let all = shrunk.chain(unshrunk.into_iter().map(|one| (one, one)));
         all.map(|(shown, one)| {
             let (count, kinds) = (one.listed.count, [one.kind.clone()].into());
+            let own_file = one.listed.file.iter().filter(|_| one.file != shown.file);
             (
-                NightlyFinding { count, ..shown.listed.clone() },
+                NightlyFinding {
+                    count,
+                    other_files: own_file.cloned().collect(),
+                    ..shown.listed.clone()
+                },
                 Symptoms { kinds, ..shown.symptoms.clone() },
             )
         })

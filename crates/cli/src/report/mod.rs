@@ -47,7 +47,7 @@ pub use nightly_finding::NightlyFinding;
 pub(crate) use proof::ProofReport;
 pub(crate) use search::{CandidateResult, FindingResult, GroupResult, SEARCH_FORMAT, SearchResult};
 pub(crate) use searched::Searched;
-pub(crate) use summary::{Summary, is_fault_parameter};
+pub(crate) use summary::{FindingRow, Summary, is_fault_parameter};
 pub(crate) use symptoms::{GRAVE, Symptoms, by_cause, rank};
 pub(crate) use undecided::{add_why_undecided, save_undecided};
 pub(crate) use unsaved::unsaved;

@@ -14,8 +14,8 @@ use std::path::Path;
 pub(crate) fn next_steps<M: Checked>(
     finding: &ScenarioFile<M>,
     picture: &Picture,
-    file: &Path,
-    findings: &Path,
+    [file, findings]: [&Path; 2],
+    has_page: bool,
 ) -> String {
     let [file, findings] = [file, findings].map(|path| shell_quoted(&path.display().to_string()));
     let replay = format!("{} replay", typed());
@@ -25,11 +25,10 @@ pub(crate) fn next_steps<M: Checked>(
     let fix = stop::attempt_with_overtime(|| fixing_options(finding, picture))
         .flatten()
         .map(|options| format!("see the fix work:\n  {replay} {file} {options}\n"));
-    let fix = fix.unwrap_or_else(|| {
-        format!("step through it in a page:\n  {replay} {file} --html finding.html\n")
-    });
+    let page = || format!("step through it in a page:\n  {replay} {file} --html finding.html\n");
+    let first = fix.or_else(|| (!has_page).then(page)).map_or_default(|it| format!("Next, {it}"));
     format!(
-        "\nNext, {fix}Keep it as a test, which fails while this program has the bug:\n  {replay} --regression {findings}{variant}\n"
+        "\n{first}Keep it as a test, which fails while this program has the bug:\n  {replay} --regression {findings}{variant}\n"
     )
 }
 

@@ -186,7 +186,7 @@ impl NightlyResult {
         });
         for finding in all {
             match self.findings.iter_mut().find(|it| it.signature == finding.signature) {
-                Some(best) => best.count = best.count.saturating_add(finding.count),
+                Some(best) => best.absorb(finding),
                 None => self.findings.push(finding),
             }
         }

@@ -2,6 +2,8 @@
 
 use crate::report::unshrunk;
 use crate::report::{Example, Finding, Symptoms, rank};
+use highwater_base::files::name_of;
+use highwater_base::sort;
 use highwater_base::text::{published, shell_quoted};
 use highwater_engine::model::Checked;
 use highwater_engine::run::{Failure, NO_PANIC, Scenario};
@@ -40,6 +42,9 @@ pub struct NightlyFinding {
     pub explanation: String,
     /// The file that reproduces it.
     pub file: Option<String>,
+    /// The further saved runs with this signature, which fail in other ways; left out if there are none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub other_files: Vec<String>,
     /// The page that shows it step by step, as a link from the summary.
     #[serde(default)]
     pub page: Option<String>,
@@ -162,6 +167,21 @@ impl NightlyFinding {
         Some(if self.is_unshrunk() { format!("{words}, not shrunk") } else { words })
     }
 
+    /// Counts another finding of its signature, and names the files of that.
+    pub(crate) fn absorb(&mut self, other: Self) {
+        self.count = self.count.saturating_add(other.count);
+        self.other_files.extend(other.file.into_iter().chain(other.other_files));
+        self.other_files.retain(|it| Some(it) != self.file.as_ref());
+        sort::ascending(&mut self.other_files);
+        self.other_files.dedup();
+    }
+
+    /// A sentence that names [`other_files`](Self::other_files), if there are any.
+    pub(crate) fn other_files_in_words(&self) -> Option<String> {
+        let names: Vec<_> = self.other_files.iter().map(|it| name_of(Path::new(it))).collect();
+        (!names.is_empty()).then(|| format!("Other runs with this cause: {}.", names.join(", ")))
+    }
+
     /// A finding without a scenario.
     pub fn other(signature: String, stage: &str, explanation: String) -> Self {
         Self {
@@ -172,6 +192,7 @@ impl NightlyFinding {
             operations: Vec::new(),
             explanation,
             file: None,
+            other_files: Vec::new(),
             page: None,
             scenario: None,
             command: None,

@@ -10,6 +10,7 @@ use std::path::Path;
 /// Maximum numbers of characters of a finding's parts. GitHub refuses an issue of more than 65,536.
 const EXPLANATION_MAX: usize = 20_000;
 const SIGNATURE_MAX: usize = 256;
+const FILES_MAX: usize = 1_000;
 const SCENARIO_MAX: usize = 40_000;
 
 impl NightlyResult {
@@ -121,6 +122,9 @@ impl NightlyFinding {
         text.push_str(&fenced("text", &cut(self.explanation.trim(), EXPLANATION_MAX)));
         text.extend(
             self.page.iter().map(|page| format!("\nStep by step, in a browser: {}\n", code(page))),
+        );
+        text.extend(
+            self.other_files_in_words().map(|it| format!("\n{}\n", escaped(&cut(&it, FILES_MAX)))),
         );
         text
     }

@@ -95,6 +95,32 @@ impl NightlyResult {
         summary
     }
 
+    /// What to do after a run that is not clean.
+    pub(crate) fn next_step(&self) -> &'static str {
+        let has_pages = self.findings.iter().any(|finding| finding.page.is_some());
+        let has_failed = self.stages.iter().any(|stage| stage.ending == Ending::NotRun);
+        let is_limit = |it: &Gap| [Cause::Limit, Cause::NeverJudged].contains(&it.cause);
+        match self.verdict {
+            NightlyVerdict::Violated if has_pages => {
+                "replay a finding. To keep it as a test, copy its file to a folder, and name that with --regression"
+            }
+            NightlyVerdict::Violated => "run the command of a finding, or read it in the summary",
+            NightlyVerdict::Incomplete if !self.findings.is_empty() => {
+                "find out why that step does not end: its scenario leads there"
+            }
+            NightlyVerdict::Incomplete if self.why_undecided.iter().any(is_limit) => {
+                "close the first gap, and run again"
+            }
+            NightlyVerdict::Incomplete if has_failed => {
+                "see the stages marked NOT RUN, and run again"
+            }
+            NightlyVerdict::Incomplete => {
+                "raise --sequences, if you give it, and --for, so that the searches test every invariant"
+            }
+            NightlyVerdict::Interrupted | NightlyVerdict::Clean => "run again, to the end",
+        }
+    }
+
     /// The searched sequences, and the names of the other stages.
     fn work_in_words(&self) -> String {
         let searched = self.searched.iter().map(|it| match it.nights {

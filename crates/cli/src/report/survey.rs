@@ -1,29 +1,17 @@
 //! Pages about coverage, made from the JSON output of commands.
 
-use crate::report::SearchResult;
 use crate::report::coverage::{Coverage, Named, OperationCounts};
+use crate::report::{FindingRow, SearchResult};
 use highwater_base::sort;
 use highwater_base::text::counted;
 use highwater_render::{Bar, Cell, Survey};
 use serde_json::Value;
 
-/// The page of a finding.
-#[derive(Clone, Debug)]
-pub(crate) struct FindingPage {
-    /// The name of the finding.
-    pub name: String,
-    /// The path of its page, relative to the other pages.
-    pub page: String,
-    /// The violated property; may be empty.
-    pub invariant: String,
-}
-
 /// The coverage of a search: operations and their outcomes, properties, branches of the protocol, and findings.
-pub(crate) fn of_search(result: &SearchResult, pages: &[FindingPage]) -> String {
+pub(crate) fn of_search(result: &SearchResult, findings: &[FindingRow]) -> String {
     let mut survey = Survey::new("Search coverage", "search");
-    survey.links("Found", pages.iter().map(|one| (&*one.name, &*one.page)));
     add_coverage(&mut survey, &Coverage::read(&result.coverage));
-    result.summary().page(survey)
+    result.summary().page(findings, survey)
 }
 
 /// Adds the counts of searches. Operations that the model lacks are left out.
@@ -87,9 +75,8 @@ pub(super) fn add_coverage(survey: &mut Survey, coverage: &Coverage) {
     );
 }
 
-pub(super) fn counts_of_exploration(result: &Value, pages: &[FindingPage]) -> Survey {
+pub(super) fn counts_of_exploration(result: &Value, findings: &[FindingRow]) -> Survey {
     let mut survey = Survey::new("Exploration coverage", "exploration");
-    survey.links("Found", pages.iter().map(|one| (&*one.name, &*one.page)));
     let levels = result["levels"].as_array().into_iter().flatten().enumerate();
     let levels = levels.map(|(depth, states)| {
         Bar::new(counted(depth as u64, "operation"), states.as_u64().unwrap_or(0))
@@ -101,7 +88,7 @@ pub(super) fn counts_of_exploration(result: &Value, pages: &[FindingPage]) -> Su
     );
     let tested = fields(&result["tested"]).map(|(name, tested)| {
         let tested = tested.as_u64().unwrap_or(0);
-        let is_violated = pages.iter().any(|page| page.invariant == *name);
+        let is_violated = findings.iter().any(|it| it.invariant == *name);
         let words = match tested {
             0 => "not tested",
             _ if is_violated => "violated",
@@ -118,7 +105,7 @@ pub(super) fn counts_of_exploration(result: &Value, pages: &[FindingPage]) -> Su
 }
 
 /// The property that detects the absence of each rule. `pages` has the page of each rule's shortest scenario.
-pub(crate) fn of_ablation(title: &str, result: &Value, pages: &[FindingPage]) -> String {
+pub(crate) fn of_ablation(title: &str, result: &Value, pages: &[(&str, FindingRow)]) -> String {
     let rules: Vec<_> = result["guards"].as_array().into_iter().flatten().collect();
     let caught = rules.iter().filter(|rule| rule["caught_by"].is_string()).count();
     let lead = format!("{title}: the absence of {caught} of {} rules is caught", rules.len());
@@ -132,7 +119,7 @@ pub(crate) fn of_ablation(title: &str, result: &Value, pages: &[FindingPage]) ->
     sort::ascending(&mut columns);
     let rows = rules.iter().map(|rule| {
         let name = words(&rule["name"]);
-        let page = pages.iter().find(|page| page.name == name).map(|page| page.page.clone());
+        let page = pages.iter().find(|it| it.0 == name).and_then(|it| it.1.page.clone());
         let is_missed = !rule["caught_by"].is_string();
         let cells = columns.iter().map(|property| {
             let operations = &rule["violates"][property];
@@ -140,11 +127,11 @@ pub(crate) fn of_ablation(title: &str, result: &Value, pages: &[FindingPage]) ->
             Cell {
                 words: if operations.is_null() { "·".into() } else { operations.to_string() },
                 page: page.clone().filter(|_| is_shortest),
-                is_bad: false,
+                ..Cell::default()
             }
         });
-        let first = Cell { words: name, page: page.clone(), is_bad: is_missed };
-        let says = Cell::from(words(&rule["statement"]));
+        let first = Cell { words: name, page: page.clone(), is_bad: is_missed, has_code: false };
+        let says = Cell::prose(words(&rule["statement"]));
         std::iter::once(first).chain(cells).chain([says]).collect()
     });
     let head =

@@ -1,8 +1,8 @@
 //! Look-ahead: all states that a few more operations can reach.
 
 use crate::explore::obstacle;
-use crate::interactive::goal::collect_words;
-use crate::interactive::{Goal, offering_all, run_operations, statements};
+use crate::interactive::fields::fields;
+use crate::interactive::{Goal, fields_after, offering_all, run_operations};
 use crate::model::Checked;
 use crate::panel::Panel;
 use crate::run::{Failure, Run, Scenario, caught};
@@ -23,8 +23,6 @@ pub struct Ahead {
     pub is_exhausted: bool,
     /// A property that is violated if no further operation follows, and how; empty if there is none.
     pub if_left: String,
-    /// Words of the goal that appear in no statement about these states.
-    pub unheard: Vec<String>,
     /// A shortest path to the goal.
     pub found: Option<Way>,
 }
@@ -52,25 +50,39 @@ struct Reached<'m, M: Checked> {
 /// Searches for a shortest path from the end of a scenario to a state that meets `goal`. Without a goal it searches for
 /// a new violation of `selection`, also after quiescence. It tries the default operations of explorations, and stops
 /// when it has visited `states_max` states or a few more.
+///
+/// # Errors
+/// If a condition of the goal makes sense in none of these states.
 pub fn look_ahead<M: Checked>(
     scenario: &Scenario<M>,
     selection: Selection,
     goal: Option<&Goal>,
     states_max: usize,
     proceed: &dyn Fn() -> bool,
+) -> Result<Ahead, String> {
+    let start = run_operations(scenario, selection);
+    let mut detector = GoalDetector::new(&scenario.model, goal, &start);
+    let ahead = search(scenario, start, &mut detector, states_max, proceed);
+    let unclear = detector.unclear.filter(|_| ahead.found.is_none());
+    unclear.and_then(|it| it.misunderstanding(&fields_after(scenario))).map_or(Ok(ahead), Err)
+}
+
+fn search<M: Checked>(
+    scenario: &Scenario<M>,
+    start: Run<'_, M>,
+    detector: &mut GoalDetector<'_, M>,
+    states_max: usize,
+    proceed: &dyn Fn() -> bool,
 ) -> Ahead {
     let model = &scenario.model;
-    let start = run_operations(scenario, selection);
-    let mut detector = GoalDetector::new(model, goal, &start);
     let mut ahead = Ahead {
         states: 1,
         depth: 0,
         is_exhausted: false,
         if_left: detector.if_left.clone(),
-        unheard: Vec::new(),
         found: None,
     };
-    if goal.is_some() && detector.see(&start).is_some() {
+    if detector.goal.is_some() && detector.see(&start).is_some() {
         let what = THE_GOAL.into();
         let (take, words) = Default::default();
         return Ahead { found: Some(Way { take, words, what, is_at_the_end: false }), ..ahead };
@@ -115,7 +127,6 @@ pub fn look_ahead<M: Checked>(
             }
             ahead.states = states.len() + next.len();
             if ahead.states >= states_max || !proceed() {
-                ahead.unheard = detector.unheard();
                 return ahead;
             }
         }
@@ -123,7 +134,7 @@ pub fn look_ahead<M: Checked>(
         level = next;
         ahead.depth += usize::from(!level.is_empty());
     }
-    Ahead { is_exhausted: true, unheard: detector.unheard(), ..ahead }
+    Ahead { is_exhausted: true, ..ahead }
 }
 
 /// Recognises the states that the user looks for.
@@ -134,15 +145,16 @@ struct GoalDetector<'g, M: Checked> {
     known: Vec<PropertyId>,
     if_left: String,
     panel: Panel,
-    vocabulary: HashSet<String>,
+    /// The conditions of the goal that have made sense in no state so far.
+    unclear: Option<Goal>,
 }
 
 impl<'g, M: Checked> GoalDetector<'g, M> {
     fn new(model: &'g M, goal: Option<&'g Goal>, start: &Run<'_, M>) -> Self {
         let known = start.failures().iter().map(Failure::property).collect();
-        let (panel, vocabulary, if_left) = Default::default();
-        let mut detector = Self { model, goal, known, if_left, panel, vocabulary };
-        if model.run_facts().later_phases.is_some() {
+        let (panel, if_left) = Default::default();
+        let mut detector = Self { model, goal, known, if_left, panel, unclear: goal.cloned() };
+        if goal.is_none() && model.run_facts().later_phases.is_some() {
             let end = ended(start);
             let new = end.failures().iter().filter(|one| !detector.known.contains(&one.property()));
             let new: Vec<_> = new.collect();
@@ -155,10 +167,10 @@ impl<'g, M: Checked> GoalDetector<'g, M> {
 
     /// Returns the finding in a state, and whether it shows only during quiescence or recovery.
     fn see(&mut self, run: &Run<'_, M>) -> Option<(String, bool)> {
-        if let Some(goal) = self.goal {
-            let texts = caught(|| statements(self.model, run.state(), &mut self.panel)).ok()?;
-            collect_words(&texts, &mut self.vocabulary);
-            return goal.is_met(&texts).then(|| (THE_GOAL.to_owned(), false));
+        if let Some((goal, unclear)) = self.goal.zip(self.unclear.as_mut()) {
+            let fields = caught(|| fields(self.model, run.state(), &mut self.panel)).ok()?;
+            unclear.strike_understood(&fields);
+            return goal.is_met(&fields).then(|| (THE_GOAL.to_owned(), false));
         }
         let new = |run: &Run<'_, M>| {
             let new = run.failures().iter().find(|one| !self.known.contains(&one.property()))?;
@@ -173,10 +185,6 @@ impl<'g, M: Checked> GoalDetector<'g, M> {
     fn in_words(&self, failure: &Failure) -> String {
         let evidence = self.model.explain(&failure.violation.evidence);
         format!("{}: {evidence}", failure.property().name())
-    }
-
-    fn unheard(&self) -> Vec<String> {
-        self.goal.map_or(Vec::new(), |goal| goal.unheard(&self.vocabulary))
     }
 }
 

@@ -3,18 +3,20 @@
 //! Each query takes a [`Scenario`] with all steps so far, so no state is kept between queries.
 
 mod check;
+mod fields;
 mod goal;
 mod look_ahead;
 mod offer;
 
 pub use check::{Check, checks};
-pub use goal::{Goal, statements};
+pub use fields::Field;
+pub use goal::{Goal, conditions};
 pub use look_ahead::{Ahead, look_ahead};
 pub use offer::offers;
 
 use crate::model::Checked;
 use crate::panel::Panel;
-use crate::run::{Failure, Run, Scenario, caught};
+use crate::run::{Run, Scenario, caught, run};
 use crate::scenario::ScenarioFile;
 use highwater_types::Selection;
 
@@ -48,11 +50,10 @@ pub fn going_on<M: Checked>(
     Ok(ScenarioFile::new(scenario))
 }
 
-/// Texts that describe the state after a scenario.
-pub fn statements_after<M: Checked>(scenario: &Scenario<M>) -> Vec<String> {
-    let texts = after(scenario)
-        .and_then(|state| caught(|| statements(&scenario.model, &state, &mut Panel::default())));
-    texts.unwrap_or_default()
+/// The fields of the state after a scenario.
+pub fn fields_after<M: Checked>(scenario: &Scenario<M>) -> Vec<Field> {
+    let of = |state| caught(|| fields::fields(&scenario.model, &state, &mut Panel::default()));
+    after(scenario).and_then(of).unwrap_or_default()
 }
 
 /// The model with all of its operations, including those that engines leave out by default.
@@ -60,9 +61,16 @@ fn offering_all<M: Checked>(model: &M) -> M {
     model.offering_classes(&|_| true)
 }
 
-/// The first violation in a scenario, if there is one.
-pub fn violated<M: Checked>(scenario: &Scenario<M>, selection: Selection) -> Option<Failure> {
-    run_operations(scenario, selection).failures().first().cloned()
+/// The file as it is saved. Unless it has an expectation, it expects the first violation that `replay` would show,
+/// which may come after its operations.
+pub fn as_saved<M: Checked>(file: ScenarioFile<M>, selection: Selection) -> ScenarioFile<M> {
+    if file.expectation.is_some() {
+        return file;
+    }
+    match run(&file.scenario, selection).failures.first() {
+        Some(failure) => file.expecting(failure),
+        None => file,
+    }
 }
 
 /// The state after a scenario.

@@ -12,6 +12,9 @@ pub struct Actor {
     pub looks: Looks,
     /// The latest epoch (or term, or ballot) that it knows of; `None` if there are none.
     pub epoch: Option<i64>,
+    /// The indices of the actors that it takes for the deciding group, such as a leader's own ISR; empty if it has no
+    /// such view. A deposed leader's differs from the actors that look like a [`Look::Member`].
+    pub group: Vec<usize>,
     /// Further facts, as name and value. The name is empty if the value explains itself.
     pub cells: Vec<(&'static str, String)>,
     /// Its log, if it has one.

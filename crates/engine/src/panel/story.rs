@@ -183,6 +183,15 @@ pub struct Message {
     /// Whether the network duplicated it; left out if not.
     #[serde(default, skip_serializing_if = "is_false")]
     pub duplicated: bool,
+    /// A hash of its whole content, which `words` may abbreviate; `None` if the model gives none.
+    #[serde(skip)]
+    pub digest: Option<u128>,
+}
+
+impl Message {
+    const fn new(from: usize, to: usize, words: String) -> Self {
+        Self { from, to, words, arrivals: Vec::new(), duplicated: false, digest: None }
+    }
 }
 
 /// The arrival or loss of a message.
@@ -237,6 +246,9 @@ pub struct Record {
 pub struct Stall {
     /// What has happened in the recovery. It completes "After operation 3, ".
     pub summary: String,
+    /// The steps that keep repeating with no effect but a note of their node, such as a refusal: each step and its note.
+    #[serde(skip)]
+    pub refusals: Vec<[String; 2]>,
     /// Roles, faults, lags and requests by tick, for a page to draw.
     pub plot: serde_json::Value,
     /// The looks of all actors, for each event of the kind `stall_looks`.
@@ -291,9 +303,8 @@ impl Story {
     /// Reports that this step is a message from one actor to another.
     pub fn transfer(&mut self, from: usize, to: usize, words: impl Into<String>) {
         let arrival = Arrival { event: self.next(), fate: Fate::Delivered, why: String::new() };
-        let message =
-            Message { from, to, words: words.into(), arrivals: vec![arrival], duplicated: false };
-        self.messages.push(message);
+        self.messages
+            .push(Message { arrivals: vec![arrival], ..Message::new(from, to, words.into()) });
         self.push(&EventKind::STEP, Some(to), Vec::new(), Some(self.messages.len() - 1));
     }
 
@@ -301,6 +312,14 @@ impl Story {
     pub fn send(&mut self, id: u64, from: usize, to: usize, words: impl Into<String>) {
         let place = self.add_message(from, to, words.into());
         self.places.insert(id, place);
+    }
+
+    /// Gives a sent message its [`Message::digest`].
+    #[doc(hidden)]
+    pub fn identify(&mut self, id: u64, digest: u128) {
+        if let Some(&place) = self.places.get(&id) {
+            self.messages[place].digest = Some(digest);
+        }
     }
 
     /// Reports a message that has no id, because it is sent and delivered at once.
@@ -313,7 +332,7 @@ impl Story {
     /// Reports that a message is sent, and returns its index.
     fn add_message(&mut self, from: usize, to: usize, words: String) -> usize {
         let place = self.messages.len();
-        self.messages.push(Message { from, to, words, arrivals: Vec::new(), duplicated: false });
+        self.messages.push(Message::new(from, to, words));
         self.push(&EventKind::SENT, Some(from), Vec::new(), Some(place));
         place
     }

@@ -8,7 +8,7 @@ use highwater_base::debug_text::brief;
 use highwater_engine::collections::Set;
 use highwater_engine::panel::{Actor, Legend, LogEntry, Look, Looks, Mark, Panel};
 use highwater_engine::vocabulary::{BEFORE_EPOCH, COMPACTED, NO_VALUE};
-use highwater_invariants::{Entry, LeaderEpoch, NodeSet};
+use highwater_invariants::{Entry, LeaderEpoch, NodeId, NodeSet};
 
 const EPOCH: &str = "epoch";
 
@@ -65,6 +65,7 @@ pub(crate) fn draw(simulator: Simulator<'_>, world: &World, panel: &mut Panel) {
         } else {
             // A node may have given up its log.
             actor.epoch = None;
+            actor.group = Vec::new();
             actor.marks = Vec::new();
             actor.log.write(Vec::new());
             // The disk of a program with real code has whole files.
@@ -78,6 +79,7 @@ pub(crate) fn draw(simulator: Simulator<'_>, world: &World, panel: &mut Panel) {
 fn draw_log(log: &LogView, access: LogAccess, actor: &mut Actor) {
     let in_words = |epoch: LeaderEpoch| (access.epoch_in_words)(epoch.0.into());
     actor.epoch = Some(log.epoch.0.into());
+    actor.group = log.isr.iter().filter(|_| log.leads).map(NodeId::index).collect();
     actor.cells = vec![(access.epoch, in_words(log.epoch))];
     if log.claimed > log.committed {
         actor.cells.push(("claims HW", log.claimed.to_string()));

@@ -64,6 +64,7 @@ pub(crate) fn send(
     let words = in_words(setup, message, story);
     let name = lost.map(|why| (debug_text::name(&words).to_owned(), why));
     story.send(id.0, setup.host_index(from), setup.host_index(to), words);
+    story.identify(id.0, message.digest(false));
     if let Some((name, why)) = name {
         story.lose(id.0, name.into(), to.to_string(), why);
     }

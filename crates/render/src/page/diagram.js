@@ -202,7 +202,7 @@ function drawMessage(picture, message, yOf, height, { x }) {
   const start = yOf(message.sent);
   const sign = Math.sign(to - from);
   const [x1, x2] = [x(from) + sign * 4, x(to) - sign * 9];
-  const arrow = (fate, end, why) => {
+  const arrow = (fate, end, why, late) => {
     if (start.isHidden && end.isHidden) return '';
     const isLostAtOnce = fate === 'dropped' && end.y - start.y < 8;
     const share = isLostAtOnce ? 34 / Math.abs(x2 - x1) : fate === 'dropped' ? 0.8 : 1;
@@ -210,7 +210,7 @@ function drawMessage(picture, message, yOf, height, { x }) {
       x1 + (x2 - x1) * share,
       isLostAtOnce ? start.y + 10 : start.y + (end.y - start.y) * (fate === 'dropped' ? 0.9 : 1),
     ];
-    const words = `${shown(picture.actors[from])} to ${shown(picture.actors[to])}: ${message.words}. ${FATES[fate]}${why ? `: ${why}` : ''}`;
+    const words = `${shown(picture.actors[from])} to ${shown(picture.actors[to])}: ${message.words}. ${FATES[fate]}${why ? `: ${why}` : ''}${late ? ` (${late})` : ''}`;
     // A message to the sender itself makes a bow on the left of its lane.
     const isBow = from === to;
     const line = isBow
@@ -219,7 +219,7 @@ function drawMessage(picture, message, yOf, height, { x }) {
     const tipAt = isBow ? [x1 - 8, tipY, 0] : [tipX, tipY, Math.atan2(tipY - start.y, tipX - x1)];
     return svg(
       'g',
-      { class: `message ${fate}` },
+      { class: classes('message', fate, Boolean(late) && 'late') },
       svg('title', {}, words),
       path('reach', line),
       path('line', line),
@@ -234,7 +234,7 @@ function drawMessage(picture, message, yOf, height, { x }) {
   return svg(
     'g',
     {},
-    message.arrivals.map(({ event, fate, why }) => arrow(fate, yOf(event), why)),
+    message.arrivals.map(({ event, fate, why, late }) => arrow(fate, yOf(event), why, late)),
   );
 }
 

@@ -32,6 +32,12 @@ const path = (kind, d) => svg('path', { class: kind, d });
 /** A name from data, isolated from the text direction around it, and visible even if it is empty. */
 const named = (name) => html('bdi', {}, shown(name));
 
+/** A sentence of ours, whose parts between backticks are code. */
+const withCode = (text) => text.split(/`([^`]+)`/).map((part, place) => (place % 2 ? html('code', {}, part) : part));
+
+/** A part of the evidence of a violation. Only that of a failed recovery is known to be our own text. */
+const asEvidence = ({ invariant }, text) => (invariant === 'recovery' ? withCode(text) : [text]);
+
 /** The data embedded in the page. */
 const readData = () => parseData(byId('picture').textContent);
 
@@ -57,16 +63,6 @@ const plural = (count, one, many = `${one}s`) => `${count} ${count === 1 ? one :
 /** The kind of violation; empty if the invariant has only one. */
 const kindOf = ({ kind }) => (kind === 'violated' ? '' : (kind ?? '').replaceAll('-', ' '));
 
-/** Browsers can forbid storage on file: URLs. */
-function stored(value) {
-  try {
-    if (value !== undefined) localStorage.setItem('highwater-theme', value);
-    return localStorage.getItem('highwater-theme');
-  } catch {
-    return null;
-  }
-}
-
 // Without this, a picture that is drawn in part would look complete.
 addEventListener('error', ({ error }) => {
   if (!error || byId('failure')) return;
@@ -74,19 +70,3 @@ addEventListener('error', ({ error }) => {
   const words = [html('b', {}, 'This page is incomplete: '), `${error.message}. ${advice}`];
   document.body.prepend(html('p', { id: 'failure', class: 'broken', role: 'alert' }, words));
 });
-
-function startTheme(button) {
-  const root = document.documentElement;
-  const preferred = matchMedia('(prefers-color-scheme: dark)').matches ? 'dark' : 'light';
-  const apply = (theme) => {
-    root.dataset.theme = theme;
-    button.textContent = theme === 'dark' ? '☀ Light' : '☾ Dark';
-    button.setAttribute('aria-label', theme === 'dark' ? 'Light colours' : 'Dark colours');
-  };
-  apply(stored() ?? preferred);
-  button.addEventListener('click', () => {
-    const theme = root.dataset.theme === 'dark' ? 'light' : 'dark';
-    apply(theme);
-    stored(theme);
-  });
-}

@@ -2,12 +2,9 @@
 
 /** Maximum number of characters of a headline in large type. */
 const LONGEST_HEADLINE = 150;
-/** A diagram of more steps gets room from the head. */
-const FEW_STEPS = 7;
 
 function drawHead(picture, go) {
   const [main] = picture.violations;
-  document.querySelector('.screen').classList.toggle('has-many-steps', picture.steps.length > FEW_STEPS);
   const name = picture.name || picture.file.split('/').at(-1);
   fill('name', main ? 'counterexample' : 'run', name && [' · ', named(name)]);
   fill(
@@ -26,9 +23,9 @@ function drawHead(picture, go) {
       : picture.verdict === 'undecided'
         ? 'No violation is proved, and checking was incomplete.'
         : 'No invariant is violated in this run.';
-  fill('evidence', withNames(picture, headline));
+  fill('evidence', withAllNames(picture, asEvidence(main ?? {}, headline)));
   byId('evidence').classList.toggle('long', headline.length > LONGEST_HEADLINE);
-  fill('statement', main?.statement && [html('b', {}, 'What must hold: '), sentence(main.statement)]);
+  fill('statement', main?.statement && [html('b', {}, 'What must hold: '), withCode(sentence(main.statement))]);
   drawNotes(picture, go);
   drawEnding(picture);
   const { model, title, captions } = picture;
@@ -36,11 +33,11 @@ function drawHead(picture, go) {
   showTerms('facts', [
     ['model', title.startsWith(model) ? title : `${model} ${title}`],
     ...(captions?.settings ? [['settings', withBreaks(captions.settings)]] : picture.configuration),
-    ...RESERVATIONS.map(([term, list]) => picture[list].length > 0 && [term, picture[list].join(', ')]),
+    ...RESERVATIONS.map(([term, list]) => picture[list].length > 0 && [term, withCode(picture[list].join(', '))]),
     main && picture.cycle && ['for ever', cycleInWords(picture.cycle)],
     !main && refused > 0 && ['refused', plural(refused, 'step')],
     picture.halted && ['run', `ended early: ${picture.halted}`],
-    captions?.advice && ['if intended', captions.advice],
+    captions?.advice && ['if intended', withCode(captions.advice)],
   ]);
 }
 
@@ -59,7 +56,7 @@ function drawEnding(picture) {
     ['At the end', isShown && picture.hasLogs ? endOf(picture, step) : []],
     ['Keeps repeating', isShown ? textsIn(step, VOCABULARY.repeated) : []],
   ];
-  const line = ([term, parts]) => html('p', {}, html('b', {}, `${term}: `), withNames(picture, `${parts.join('; ')}.`));
+  const line = ([term, parts]) => html('p', {}, html('b', {}, `${term}: `), withAllNames(picture, withCode(`${parts.join('; ')}.`)));
   const fields = (isShown ? textsIn(step, VOCABULARY.stallFields) : []).map((text) => html('p', {}, text));
   fill(
     'ending',
@@ -116,6 +113,9 @@ function withNames({ actors }, text) {
   return text.split(pattern).map((part, place) => (place % 2 ? span('unbroken', part) : part));
 }
 
+/** The same for the texts among several parts. */
+const withAllNames = (picture, parts) => parts.flatMap((part) => (typeof part === 'string' ? withNames(picture, part) : part));
+
 /** Formats a text as a sentence. A name or value at its start keeps its case. */
 function sentence(text) {
   const start = /^(?:the|an?|every|live|once|epochs|per|any|no)\b/.test(text);
@@ -142,7 +142,7 @@ function drawNotes(picture, go) {
       button({ class: 'link', onclick: () => go(step) }, `step ${step}`),
       ' ',
       invariant && [html('b', {}, invariant), ': '],
-      words,
+      invariant ? asEvidence({ invariant }, words) : withCode(words),
     );
   fill(
     'notes',
@@ -172,7 +172,7 @@ function drawStory(picture, go) {
         { 'data-step': step, onclick: () => go(step) },
         span('number', isLast ? `✗ ${step}` : String(step)),
         span(
-          isHarm ? 'told harmful' : 'told',
+          'told',
           html('b', { title: picture.steps[step].words }, withNames(picture, event)),
           isLast && html('strong', {}, ' — here it breaks'),
           !isLast && isHarm && html('strong', {}, ` — ${harmInWords(picture, step)}`),
@@ -183,6 +183,9 @@ function drawStory(picture, go) {
   };
   fill('story', story.lines.map(item));
   fill('story-title', 'How it happened', !story.is_whole && html('small', {}, ' the steps that matter most'));
+  // If the window is too low for all of it, its end matters most.
+  const box = byId('story').parentElement;
+  box.scrollTop = box.scrollHeight;
 }
 
 /** The rules that would have prevented the violation, the latest step to enable them, and their effect there. */
@@ -201,7 +204,7 @@ function drawRemedies({ remedies, violations }, go) {
       { title: [...says, ...instead].join('\n') },
       names,
       when,
-      says.length > 0 && `: ${says.map(sentence).join(' ')}`,
+      says.length > 0 && withCode(`: ${says.map(sentence).join(' ')}`),
       instead.length > 0 && [says.length > 0 ? html('br', {}) : '; ', clipped(instead.join('; '), LONGEST_HEADLINE)],
     );
   };

@@ -51,7 +51,7 @@ function entryOf(scenario) {
       isUnexpected ? span('badge', 'not what the file expects') : '',
       verdict === 'undecided' ? span('badge', '? undecided') : '',
     ),
-    evidence === null ? '' : html('p', { class: 'evidence' }, evidence),
+    evidence === null ? '' : html('p', { class: 'evidence' }, asEvidence(scenario, evidence)),
     html(
       'p',
       { class: 'words' },

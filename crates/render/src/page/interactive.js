@@ -61,8 +61,8 @@ async function lookAround() {
   byId('end').hidden = !here.can_be_left;
   fill('end', run.hasEnded ? 'Continue stepping' : 'Run until idle');
   fill(
-    'statements',
-    here.statements.slice(0, 200).map((statement) => html('option', { value: statement })),
+    'conditions',
+    here.conditions.slice(0, 200).map((condition) => html('option', { value: condition })),
   );
   keepRuns();
   if (here.over === null) await lookAhead('', AHEAD);
@@ -180,7 +180,10 @@ async function lookAhead(goal, states) {
     answer = await ask('ahead', { ...upTo(step), goal, states });
   } catch (error) {
     fill('ahead');
-    throw error;
+    if (goal === '' || isOfPage(error)) throw error;
+    fill('ahead', html('p', { class: 'broken' }, withCode(error.message)));
+    byId('ahead').scrollIntoView({ block: 'nearest' });
+    return;
   }
   if (answer === null || step !== current) return;
   const ahead = parseData(answer);
@@ -192,6 +195,7 @@ async function lookAhead(goal, states) {
       html('p', {}, span('bad', `If run until idle: ✗ ${ahead.if_left} `), button({ onclick: show }, 'Show')),
     ahead.found ? foundInWords(ahead.found, step) : notFoundInWords(goal, states, ahead),
   );
+  if (goal !== '') byId('ahead').scrollIntoView({ block: 'nearest' });
 }
 
 function foundInWords({ take: places, words, what, is_at_the_end: isAtTheEnd }, step) {
@@ -211,12 +215,10 @@ function foundInWords({ take: places, words, what, is_at_the_end: isAtTheEnd }, 
   ];
 }
 
-function notFoundInWords(goal, states, { is_exhausted: isExhausted, depth, states: seen, unheard }) {
+function notFoundInWords(goal, states, { is_exhausted: isExhausted, depth, states: seen }) {
   const what = goal === '' ? 'No new violation' : 'No such state';
-  const reach = isExhausted ? 'on any path from here' : `in ${plural(depth, 'more step')}`;
-  const unknown = unheard.map((word) => `“${word}”`).join(', ');
+  const reach = isExhausted ? 'on any path from here within the bounds of explore' : `in ${plural(depth, 'more step')}`;
   return [
-    unheard.length > 0 && html('p', { class: 'broken' }, `Nothing is named ${unknown} in any of these states. `),
     `${what} ${reach}, of ${plural(seen, 'state')}. `,
     !isExhausted &&
       states < AHEAD_MAX &&
@@ -262,7 +264,7 @@ function buildWalk(models) {
     'select',
     { id: 'save', 'aria-label': 'Save the run' },
     html('option', { value: '' }, 'Save as …'),
-    Object.keys(forms).map((form) => html('option', { value: form }, form)),
+    Object.keys(forms).map((form) => html('option', { value: form, id: `save-${forms[form]}` }, form)),
   );
   saver.addEventListener('change', () => {
     const form = saver.value;
@@ -287,8 +289,8 @@ function buildWalk(models) {
   );
   const goal = html('input', {
     id: 'goal',
-    list: 'statements',
-    placeholder: 'a violation, or: node-2 leads, HW >= 2',
+    list: 'conditions',
+    placeholder: 'a violation, or conditions from the list',
     'aria-label': 'What to look for',
   });
   const form = html(
@@ -296,19 +298,22 @@ function buildWalk(models) {
     { class: 'goal' },
     html('label', { for: 'goal' }, 'Find a path to'),
     goal,
-    html('datalist', { id: 'statements' }),
+    html('datalist', { id: 'conditions' }),
     html('button', {}, 'Find'),
   );
   form.addEventListener('submit', (event) => {
     event.preventDefault();
-    attempt(() => lookAhead(goal.value, AHEAD * 10));
+    attempt(() => lookAhead(goal.value.trim(), AHEAD * 10));
   });
   const filter = html('input', { id: 'filter', placeholder: 'filter', 'aria-label': 'Show only operations with' });
   filter.addEventListener('input', () => here && drawOffers());
   const all = html('input', { type: 'checkbox', id: 'all' });
   all.addEventListener('change', () => here && drawOffers());
   const compare = html('select', { id: 'compare' });
-  compare.addEventListener('change', drawComparison);
+  compare.addEventListener('change', () => {
+    drawComparison();
+    keepRuns();
+  });
   document.querySelector('.side').prepend(
     html(
       'section',
@@ -330,9 +335,8 @@ async function saveAs(form, ending) {
   const base = run.name.replace(/\.\w+$/, '').replace(/[^\p{L}\p{N}_]+/gu, '-').replace(/^-+/, '');
   const name = `${base || 'run'}.${ending}`;
   if (form === 'Scenario') return save(name, run.scenario);
-  if (form === 'Rust test') return save(name, run.picture.rust_test.join(run.scenario));
-  const { scenario, besides, hasEnded } = run;
-  const text = await ask(form.toLowerCase(), { scenario, besides, has_ended: hasEnded });
+  const { scenario, besides } = run;
+  const text = await ask(form.toLowerCase().replace(' ', '-'), { scenario, besides });
   return text !== null && save(name, text);
 }
 
@@ -347,9 +351,7 @@ const KEYS = {
 
 function onWalkKey(event) {
   if (event.key === 'Escape') event.target.blur();
-  const isTyped = event.target.closest('input:not([type=range]), select, textarea');
-  if (event.ctrlKey || event.altKey || event.metaKey || isTyped) return;
-  if (!(event.key in KEYS)) return;
+  if (!isShortcut(event) || !(event.key in KEYS)) return;
   KEYS[event.key][0]();
   event.preventDefault();
 }
@@ -365,6 +367,7 @@ async function startWalk() {
   const at = runs[before?.at] ?? runs[0];
   await showRun(at, before?.step);
   startPage();
+  await quietly(() => drawOthers(before?.compared));
 }
 
 startWalk().catch((error) => {

@@ -36,6 +36,7 @@ function drawLegends(picture) {
     [looks('down'), 'down', path('lane down', 'M20,0 V16')],
     [isCut, 'cut off, or a link is cut', across('cut', svg('rect', { x: 7, y: 0, width: 26, height: 16 }))],
     [fates.has('delivered'), 'delivered', line('delivered')],
+    [messages.some(({ arrivals }) => arrivals.some(({ late }) => late)), 'late, or a copy', svg('g', { class: 'late' }, line('delivered'))],
     [fates.has('rejected'), 'rejected', line('rejected')],
     [fates.has('dropped'), 'lost', line('dropped')],
     [messages.some(({ arrivals }) => arrivals.length === 0), 'in flight at the end', line('flying')],

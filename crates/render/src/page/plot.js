@@ -1,10 +1,10 @@
 // Plots a stall over its ticks: roles and faults, the lag of each replica, and the waits of requests.
 
-/* global FONT, byId, fill, measure, path, plural, show, svg, withNames */
+/* global FONT, byId, fill, fit, measure, path, plural, show, svg, withNames */
 /* exported drawStall */
 
 /** Sizes in pixels. */
-const PLOT = { left: 72, right: 12, title: 22, band: 16, chart: 72, axis: 24, tickLabel: 90 };
+const PLOT = { left: 72, right: 12, title: 22, band: 16, chart: 72, axis: 24, tickLabel: 90, leastLabel: 40, line: 13 };
 /** A chart with a greater value is logarithmic, so that the usual values stay apart. */
 const LINEAR_MAX = 50;
 
@@ -97,7 +97,9 @@ function linkRows({ plot, actors }) {
 function band(frame, name, stretch, y) {
   const { kind, words, from, to } = stretch;
   const extent = extentOf(frame, stretch);
-  const label = [words, SHORT_ROLES[kind]].find((it) => it && measure(it, FONT) + 8 < extent.width);
+  const room = extent.width - 8;
+  const shortest = SHORT_ROLES[kind] ?? (room > PLOT.leastLabel && fit(words, room - 1, FONT));
+  const label = [words, shortest].find((it) => it && measure(it, FONT) < room);
   return svg(
     'g',
     { class: `band ${kind}` },
@@ -137,11 +139,12 @@ function requestPanel(frame) {
   if (allowed !== null) shapes.push(path('limit', `M${PLOT.left},${y(allowed)} H${right}`));
   for (const request of requests) {
     const { name, fate, tick, wait, count } = request;
-    const words = `${name}: ${REQUEST_FATES[fate]} after ${plural(wait, 'tick')}`;
+    const parts = [`${name}:`, `${REQUEST_FATES[fate]} after ${plural(wait, 'tick')}`];
+    const words = parts.join(' ');
     const mark = requestMark(request, x(tick), y(wait));
     mark.append(svg('title', {}, `tick ${tick}, ${words}${count > 1 ? `; the longest of ${count}` : ''}`));
     shapes.push(mark);
-    if (request.is_named) shapes.push(callout(frame, words, x(tick), y(wait)));
+    if (request.is_named) shapes.push(...callout(frame, parts, x(tick), y(wait)));
   }
   return { title: `Wait of each request, in ticks${scale}`, height: PLOT.chart, shapes };
 }
@@ -152,11 +155,16 @@ function requestMark({ is_read: isRead, fate }, x, y) {
   return path(`request ${fate}`, `M${x},${y} ${shape}`);
 }
 
-/** Words beside a mark, on the side that has room. */
-function callout({ right }, words, x, y) {
-  const width = measure(words, `650 ${FONT}`);
-  const start = x + 8 + width < right ? x + 8 : Math.max(0, x - 8 - width);
-  return svg('text', { class: 'label strong harmful', x: start, y: Math.max(8, y - 6) }, words);
+/** Words beside a mark, on the side that has room, and never over the axis. In a narrow chart, each part gets a line. */
+function callout({ right }, parts, x, y) {
+  const widthOf = (line) => measure(line, `650 ${FONT}`);
+  const room = Math.max(right - x, x - PLOT.left) - 8;
+  const lines = widthOf(parts.join(' ')) <= room ? [parts.join(' ')] : parts;
+  const width = Math.max(...lines.map(widthOf));
+  const start = x + 8 + width < right ? x + 8 : Math.max(PLOT.left + 2, x - 8 - width);
+  const above = y - 6 - (lines.length - 1) * PLOT.line;
+  const first = above < 0 && lines.length > 1 ? y + PLOT.line + 2 : Math.max(8, above);
+  return lines.map((line, index) => svg('text', { class: 'label strong harmful callout', x: start, y: first + index * PLOT.line }, line));
 }
 
 /** The vertical scale for these values, and a background with its grid and the times of faults. */

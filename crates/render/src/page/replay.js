@@ -346,7 +346,7 @@ function drawDetails() {
         'p',
         { class: 'broken' },
         html('b', {}, `✗ ${violation.invariant}: `),
-        evidenceOf(picture, violation),
+        asEvidence(violation, withoutAdvice(picture, { evidence: evidenceOf(picture, violation) })),
       ),
     ),
     changes.length === 0
@@ -362,11 +362,15 @@ function drawDetails() {
   );
 }
 
+/** Whether a key is meant for the page, and not for the browser, the help or a box that takes text. */
+const isShortcut = ({ ctrlKey, altKey, metaKey, target }) =>
+  !(ctrlKey || altKey || metaKey || byId('help').open) &&
+  !target.closest('input:not([type=range], [type=checkbox], [type=file]), select, textarea');
+
 /** Moves between steps with keys, unless the focused element uses them. */
 function onKey(event) {
-  if (event.ctrlKey || event.altKey || event.metaKey || byId('help').open) return;
+  if (!isShortcut(event)) return;
   const { target, key } = event;
-  if (target.closest('textarea, summary')) return;
   if (key === '?') byId('help').showModal();
   else if (key === 'v' && picture.violations.length > 0) go(violated);
   else {

@@ -7,10 +7,10 @@ const questions = new Map();
  * Sends a question to the server. Returns null if the same kind of question is asked again before the answer. Throws an
  * error with the server's explanation if the question is invalid.
  */
-async function ask(what, question = {}) {
-  questions.get(what)?.abort();
+async function ask(what, question = {}, kind = what) {
+  questions.get(kind)?.abort();
   const control = new AbortController();
-  questions.set(what, control);
+  questions.set(kind, control);
   try {
     const answer = await fetch(what, {
       method: 'POST',
@@ -30,7 +30,7 @@ async function ask(what, question = {}) {
       );
     throw error;
   } finally {
-    if (questions.get(what) === control) questions.delete(what);
+    if (questions.get(kind) === control) questions.delete(kind);
   }
 }
 

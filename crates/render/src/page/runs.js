@@ -9,7 +9,7 @@ const runs = [];
 let run = null;
 let runsSoFar = 0;
 
-const newRun = (name, { scenario, keep, hasEnded, picture = null, besides, past = [], future = [] }) => ({
+const newRun = (name, { scenario, keep, hasEnded, picture = null, besides, past = [], future = [], step }) => ({
   name,
   number: (runsSoFar += 1),
   scenario,
@@ -19,7 +19,7 @@ const newRun = (name, { scenario, keep, hasEnded, picture = null, besides, past 
   besides: besides ?? expectedOf(scenario),
   past,
   future,
-  step: undefined,
+  step,
 });
 
 /** The invariant that a scenario expects to be violated. It may not be checked by default. */
@@ -38,15 +38,26 @@ const textOfRun = ({ scenario, keep, hasEnded }) => ({ scenario, keep, hasEnded 
 const lengthOf = ({ steps }) => steps.findLastIndex(({ number }) => number !== null);
 
 /** Loads the picture of a run if necessary. Returns false if a newer request replaced this one. */
-async function drawn(one) {
+async function drawn(one, kind) {
   if (one.picture) return true;
   const { scenario, keep, besides, hasEnded } = one;
-  const answer = await ask('run', { scenario, keep, besides, has_ended: hasEnded });
+  const answer = await ask('run', { scenario, keep, besides, has_ended: hasEnded }, kind);
   if (answer === null) return false;
+  // The user may have opened it meanwhile.
+  if (one.picture) return true;
   one.picture = developed(parseData(answer));
   one.scenario = one.picture.scenario;
   one.keep = undefined;
   return true;
+}
+
+/** Loads the runs that are not shown, for the marks of their tabs and for comparisons. */
+async function drawOthers(compared) {
+  const [other, all] = [runs[compared], [...runs]];
+  for (const one of all) if (!one.picture && (await drawn(one, 'other run'))) drawRuns();
+  if (!other) return;
+  byId('compare').value = other.number;
+  drawComparison();
 }
 
 /** Shows a run, by default at its last shown step. */
@@ -59,8 +70,9 @@ async function showRun(one, step = one.step) {
 }
 
 function keepRuns() {
-  const texts = runs.map(({ name, besides, past, future, ...one }) => ({ name, besides, past, future, ...textOfRun(one) }));
-  keep({ runs: texts, at: runs.indexOf(run), step: current });
+  const texts = runs.map(({ name, besides, past, future, step, ...one }) => ({ name, besides, past, future, step, ...textOfRun(one) }));
+  const compared = runs.findIndex(({ number }) => String(number) === byId('compare').value);
+  keep({ runs: texts, at: runs.indexOf(run), step: current, compared });
 }
 
 /** Changes a run. The previous version can be restored. */
@@ -116,6 +128,8 @@ function drawRuns() {
   if (clean && !run.hasEnded) clean.textContent = '✓ Clean so far';
   byId('undo').disabled = run.past.length === 0;
   byId('redo').disabled = run.future.length === 0;
+  // Nodes in another language have no Rust test.
+  byId('save-rs').disabled = run.picture.rust_test[0] === '';
   byId('close').disabled = runs.length < 2;
   byId('runs').querySelector('[aria-pressed=true]')?.scrollIntoView({ block: 'nearest', inline: 'nearest' });
   const others = runs.filter((one) => one !== run && one.picture);

@@ -131,6 +131,9 @@ class EventReader {
     const sequence = this.count;
     this.count += 1;
     const known = this.kinds[kind];
+    // This remark follows the arrival that it is about.
+    if (known.name === VOCABULARY.late && this.arrival) this.arrival.late = values[0];
+    this.arrival = this.messages[message]?.arrivals.find(({ event }) => event === sequence);
     const lacksMessage = message === null && [SENT, DELIVERED, DROPPED].includes(known.name);
     return {
       sequence,
@@ -151,7 +154,8 @@ const isAtomic = ({ tick, number }) => tick === null && number !== null;
 
 /** The text of an event without its actor; empty if the step says the same. */
 function wordsOf({ actors, messages }, { kind, values, message }) {
-  const open = [...values];
+  // A drawing has no font for code.
+  const open = kind.name === VOCABULARY.stallWaits ? values.map((it) => it.replaceAll('`', '')) : [...values];
   if (kind.words !== '') return kind.words.replaceAll('{}', () => open.shift() ?? '');
   if (message === null) return '';
   const { from, to, words } = messages[message];

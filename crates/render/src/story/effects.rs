@@ -1,215 +1,269 @@
-//! The effects of one step in words, each with its weight in a story.
+//! The effects of one step, found by comparing the states before and after it. Each actor's come from its own view.
 
+use crate::deliveries::Delivery;
 use crate::remarks::{HARM, LATE};
-use crate::{ActorState, LogEntry, LogId, Picture, State, Step};
-use highwater_base::debug_text;
-use highwater_engine::panel::{EventKind, Look, Tone};
-use highwater_engine::vocabulary::{BEFORE_EPOCH, NO_VALUE};
+use crate::{ActorState, Event, LogEntry, LogId, Picture, State, Step};
+use highwater_engine::panel::{Difference, EventKind, Look, Tone};
 use std::ops::Range;
 
-/// The weights.
+/// The weights of effects. One of the first weight is told only in a step that the story has anyway.
+pub(super) const ASIDE: u32 = 0;
 const DETAIL: u32 = 1;
 const CHANGE: u32 = 2;
 const DECISION: u32 = 4;
 const LOSS: u32 = 6;
 
-/// Number of entries that an effect names.
-const ENTRIES_MAX: usize = 3;
-
-pub(super) struct Effect {
-    pub words: String,
+pub(super) struct Effect<'p> {
+    pub kind: Kind<'p>,
+    /// Its importance for a story.
     pub weight: u32,
-    /// The actor and the offsets that it concerns.
-    pub actor: Option<usize>,
-    pub offsets: Range<u64>,
+    /// The actors that it happens at; empty for the whole system.
+    pub actors: Vec<usize>,
 }
 
-/// The effects of an operation. Those that its own text implies are left out.
-pub(super) fn of(picture: &Picture, step: &Step, before: &State, after: &State) -> Vec<Effect> {
+/// Offsets count from 1, and the members of a group are actors.
+#[derive(Clone)]
+pub(super) enum Kind<'p> {
+    /// Facts about the whole system have new values: names and values.
+    Facts(Vec<(String, String)>),
+    /// The common HW moves.
+    Commit {
+        from: u64,
+        to: u64,
+    },
+    Stops,
+    Starts,
+    /// It leads, for the first time or in another epoch.
+    Leads {
+        epoch: Option<Epoch>,
+        group: Vec<usize>,
+    },
+    StepsDown,
+    /// It learns of another epoch, in which it does not lead.
+    Follows(Epoch),
+    /// A leader changes its own group.
+    Regroups {
+        from: Vec<usize>,
+        to: Vec<usize>,
+    },
+    /// It joins or leaves the common group.
+    Membership {
+        has_joined: bool,
+    },
+    Appends(Vec<&'p LogEntry>),
+    Gets(Vec<&'p LogEntry>),
+    Loses(Vec<&'p LogEntry>),
+    /// Its own HW rises over these entries.
+    Commits {
+        entries: Vec<&'p LogEntry>,
+        group: Vec<usize>,
+    },
+    /// Its own HW moves otherwise.
+    Mark {
+        name: &'static str,
+        from: u64,
+        to: u64,
+    },
+    /// An actor without a log shows something else: the name, the old value and the new one of each cell.
+    Cells(Vec<[String; 3]>),
+    Event(&'p Event),
+    /// A part of a state without actors changes.
+    Difference(&'p Difference),
+    /// A late message arrives, among the many of a tick.
+    Arrival(Delivery),
+}
+
+/// An epoch as its protocol calls it: the name, such as `term`, and the value.
+pub(super) type Epoch = (String, String);
+
+impl Effect<'_> {
+    /// The offsets that it concerns.
+    pub(super) fn offsets(&self) -> Range<u64> {
+        match &self.kind {
+            Kind::Commit { from, to } | Kind::Mark { from, to, .. } => {
+                from.min(to) + 1..from.max(to) + 1
+            }
+            Kind::Appends(entries)
+            | Kind::Gets(entries)
+            | Kind::Loses(entries)
+            | Kind::Commits { entries, .. } => {
+                let ends = entries.first().zip(entries.last());
+                ends.map_or(0..0, |(first, last)| first.offset..last.offset + 1)
+            }
+            _ => 0..0,
+        }
+    }
+}
+
+/// The effects of an operation.
+pub(super) fn of<'p>(
+    picture: &'p Picture,
+    step: &'p Step,
+    before: &State,
+    after: &State,
+) -> Vec<Effect<'p>> {
     let mut effects = Effects { picture, step, before, after, all: Vec::new() };
     effects.facts();
     for actor in 0..before.actors.len().min(after.actors.len()).min(picture.actors.len()) {
-        effects.looks(actor);
+        effects.life(actor);
+        effects.role(actor);
         effects.log(actor);
         effects.high_watermark(actor);
         effects.cells(actor);
     }
-    effects.members();
     effects.commit();
     effects.events();
     for difference in &step.differences {
-        effects.add(DETAIL, None, difference.as_done());
+        effects.add(DETAIL, None, Kind::Difference(difference));
     }
     effects.all
 }
 
-struct Effects<'p> {
+struct Effects<'p, 's> {
     picture: &'p Picture,
     step: &'p Step,
-    before: &'p State,
-    after: &'p State,
-    all: Vec<Effect>,
+    before: &'s State,
+    after: &'s State,
+    all: Vec<Effect<'p>>,
 }
 
-impl<'p> Effects<'p> {
-    fn add(&mut self, weight: u32, actor: Option<usize>, words: String) {
-        self.all.push(Effect { words, weight, actor, offsets: 0..0 });
+impl<'p, 's> Effects<'p, 's> {
+    fn add(&mut self, weight: u32, actor: impl Into<Option<usize>>, kind: Kind<'p>) {
+        self.all.push(Effect { kind, weight, actors: actor.into().into_iter().collect() });
     }
 
-    /// Adds a sentence about an actor.
-    fn about(&mut self, weight: u32, actor: usize, offsets: Range<u64>, predicate: &str) {
-        let words = format!("{} {predicate}", self.picture.actors[actor]);
-        self.all.push(Effect { words, weight, actor: Some(actor), offsets });
-    }
-
-    fn states_of(&self, actor: usize) -> [&'p ActorState; 2] {
+    fn states_of(&self, actor: usize) -> [&'s ActorState; 2] {
         [&self.before.actors[actor], &self.after.actors[actor]]
     }
 
-    /// The facts about the whole system that have a new value.
+    /// Whether an actor has a look before the step, and after it.
+    fn has(&self, actor: usize, look: Look) -> [bool; 2] {
+        self.states_of(actor).map(|it| it.looks.has(look))
+    }
+
     fn facts(&mut self) {
         let new = self.after.facts.iter().filter(|it| !self.before.facts.contains(it));
+        let new: Vec<_> = new.cloned().collect();
         let is_decision = |(name, value): &(String, String)| {
             name == self.picture.legend.group || self.picture.actors.contains(value)
         };
-        let weight = if new.clone().any(is_decision) { DECISION } else { CHANGE };
-        let words: Vec<_> = new.map(|(name, value)| format!("{name} {value}")).collect();
-        if !words.is_empty() {
-            self.add(weight, None, words.join(", "));
+        if !new.is_empty() {
+            let weight = if new.iter().any(is_decision) { DECISION } else { CHANGE };
+            self.add(weight, None, Kind::Facts(new));
         }
     }
 
-    fn looks(&mut self, actor: usize) {
-        let [old, new] = self.states_of(actor);
-        let turns =
-            |look| (old.looks.has(look) != new.looks.has(look)).then(|| new.looks.has(look));
-        let name = &self.picture.actors[actor];
-        if let Some(is_down) = turns(Look::Down) {
-            // A node may stop by itself, when it handles a message or a timer.
-            let is_named = self.step.words.split([' ', ',']).any(|it| it == name);
-            if !is_named || self.has_event("node_stopped") {
-                self.about(DECISION, actor, 0..0, if is_down { "is down" } else { "is up again" });
-            }
+    /// A stop or a start, unless the operation itself is that crash or restart.
+    fn life(&mut self, actor: usize) {
+        let [was_down, is_down] = self.has(actor, Look::Down);
+        // Only nodes stop by themselves, and their first event is then a message or a timer.
+        let first = self.step.events.iter().find(|it| it.actor == Some(actor));
+        let is_operation = first.is_some_and(|it| {
+            !self.picture.has_nodes()
+                || self.picture.kind_of(it).turns.contains(&(Look::Down, is_down))
+        });
+        if was_down != is_down && !is_operation {
+            self.add(DECISION, actor, if is_down { Kind::Stops } else { Kind::Starts });
         }
-        // The facts of a model name its leader.
-        match turns(Look::Leads).filter(|_| self.after.facts.is_empty()) {
-            Some(true) => {
-                let epoch = new.cells.first().filter(|(name, _)| !name.is_empty());
-                let epoch = epoch.map_or(String::new(), |(name, it)| format!(" in {name} {it}"));
-                self.about(DECISION, actor, 0..0, &format!("leads{epoch}"));
+    }
+
+    fn role(&mut self, actor: usize) {
+        // The facts of a model name its leader and its group.
+        if !self.after.facts.is_empty() {
+            return;
+        }
+        let [old, new] = self.states_of(actor);
+        let has_new_epoch = old.epoch != new.epoch;
+        match self.has(actor, Look::Leads) {
+            _ if new.looks.has(Look::Down) => {}
+            [has_led, true] if !has_led || has_new_epoch => {
+                let leads = Kind::Leads { epoch: epoch_of(new), group: new.group.clone() };
+                self.add(DECISION, actor, leads);
             }
-            Some(false) if !new.looks.has(Look::Down) => {
-                self.about(CHANGE, actor, 0..0, "no longer leads");
+            [_, true] if old.group != new.group => {
+                let (from, to) = (old.group.clone(), new.group.clone());
+                let weight = if to.len() > from.len() { CHANGE } else { DECISION };
+                self.add(weight, actor, Kind::Regroups { from, to });
+            }
+            [true, false] => self.add(CHANGE, actor, Kind::StepsDown),
+            _ if has_new_epoch && let Some(epoch) = epoch_of(new) => {
+                self.add(ASIDE, actor, Kind::Follows(epoch));
             }
             _ => {}
         }
-    }
-
-    fn has_event(&self, name: &str) -> bool {
-        self.step.events.iter().any(|it| self.picture.kind_of(it).name == name)
+        // Nodes have no common group: each leader has its own.
+        let [was_member, has_joined] = self.has(actor, Look::Member);
+        if was_member != has_joined && !self.picture.has_nodes() {
+            self.add(CHANGE, actor, Kind::Membership { has_joined });
+        }
     }
 
     fn log(&mut self, actor: usize) {
         let [old, new] = self.states_of(actor);
         let [lost, added] = self.picture.differing(old.log, new.log);
         if !lost.is_empty() {
-            self.about(LOSS, actor, offsets_of(&lost), &format!("loses {}", values_of(&lost)));
+            self.add(LOSS, actor, Kind::Loses(lost));
         }
-        let is_named = matches!(added[..], [only] if self.step.words.contains(value_of(only)));
-        let is_own_write = is_named && !self.has_event(EventKind::DELIVERED.name);
-        if !added.is_empty() && !is_own_write {
-            self.about(DETAIL, actor, offsets_of(&added), &format!("gets {}", values_of(&added)));
+        if added.is_empty() {
+            return;
+        }
+        let is_alike =
+            |it: &&mut Effect<'_>| matches!(&it.kind, Kind::Gets(other) if *other == added);
+        match self.all.iter_mut().find(is_alike) {
+            _ if new.looks.has(Look::Leads) => self.add(DETAIL, actor, Kind::Appends(added)),
+            Some(other) => other.actors.push(actor),
+            None => self.add(DETAIL, actor, Kind::Gets(added)),
         }
     }
 
-    /// An actor's own HW, in a model that has no common one. An advance is news if no other actor has got so far.
+    /// An actor's own HW. In a model without a common one, a leader's advance is a commit, and so is any advance
+    /// beyond all other actors.
     fn high_watermark(&mut self, actor: usize) {
         let marks = self.picture.legend.marks;
         let Some(index) = marks.iter().position(|it| !it.is_usually_the_end) else { return };
         let mark = |state: &ActorState| state.marks.get(index).copied().flatten();
         let [old, new] = self.states_of(actor);
         let (Some(from), Some(to)) = (mark(old), mark(new)) else { return };
-        let is_down = old.looks.has(Look::Down) || new.looks.has(Look::Down);
+        if self.has(actor, Look::Down).contains(&true) {
+            return;
+        }
         let known = self.before.actors.iter().filter_map(mark).max().unwrap_or(0);
-        if to < from && !is_down {
-            let words = format!("lowers its {} from {from} to {to}", marks[index].name);
-            self.about(LOSS, actor, to + 1..from + 1, &words);
-        } else if to > known && !is_down && self.after.committed.is_none() {
-            let entries = self.picture.entries_in(new.log, &(known + 1..to + 1));
-            let mut words = match &entries[..] {
-                [] => format!("raises its {} to {to}", marks[index].name),
-                entries => format!("commits {}", values_of(entries)),
-            };
-            if let isr @ [_, ..] = &self.picture.members_in(self.after)[..]
-                && is_latest_leader(new, self.after)
-            {
-                words.push_str(&format!(
-                    " with the {} {}",
-                    self.picture.legend.group,
-                    isr.join(", ")
-                ));
-            }
-            self.about(DECISION, actor, known + 1..to + 1, &words);
+        let start = if new.looks.has(Look::Leads) { from } else { known };
+        let moved = Kind::Mark { name: marks[index].name, from, to };
+        if to < from {
+            self.add(LOSS, actor, moved);
+        } else if to > start && self.after.committed.is_none() {
+            let entries = self.picture.entries_in(new.log, &(start + 1..to + 1));
+            let commits = Kind::Commits { entries: entries.clone(), group: new.group.clone() };
+            self.add(DECISION, actor, if entries.is_empty() { moved } else { commits });
+        } else if to > from && self.after.committed.is_none() {
+            self.add(ASIDE, actor, moved);
         }
     }
 
     /// The further facts of an actor without a log, such as a controller. They are all that it shows.
     fn cells(&mut self, actor: usize) {
         let [old, new] = self.states_of(actor);
-        if !new.marks.is_empty() || new.looks.has(Look::Down) || old.looks.has(Look::Down) {
+        if !new.marks.is_empty() || self.has(actor, Look::Down).contains(&true) {
             return;
         }
-        let mut changes = Vec::new();
-        for (index, cell @ (name, value)) in new.cells.iter().enumerate() {
+        let cells = new.cells.iter().enumerate().filter_map(|(index, cell @ (name, value))| {
             let earlier = old.cells.get(index);
-            if earlier != Some(cell) {
-                let earlier = earlier.map_or("", |(_, it)| it);
-                let fields = debug_text::changes(earlier, value);
-                let words = fields.map_or_else(|| new_parts(earlier, value), |it| it.join(", "));
-                changes.push(format!("{name} {words}").trim().to_owned());
-            }
-        }
-        if !changes.is_empty() {
-            let name = &self.picture.actors[actor];
-            let is_named = self.step.words.contains(name.as_str());
-            let subject = if is_named { String::new() } else { format!("{name} has ") };
-            self.add(DECISION, Some(actor), subject + &changes.join(", "));
+            let old = earlier.map_or_default(|(_, it)| it.clone());
+            (earlier != Some(cell)).then(|| [name.clone(), old, value.clone()])
+        });
+        let cells: Vec<_> = cells.collect();
+        if !cells.is_empty() {
+            self.add(DECISION, actor, Kind::Cells(cells));
         }
     }
 
-    /// The ISR of nodes is that of their latest leader, so a change of the leader is no change of the members.
-    fn members(&mut self) {
-        let leaders = |state: &State| -> Vec<_> {
-            state.actors.iter().map(|it| it.looks.has(Look::Leads)).collect()
-        };
-        if !self.after.facts.is_empty() || leaders(self.before) != leaders(self.after) {
-            return;
-        }
-        for actor in 0..self.before.actors.len().min(self.picture.actors.len()) {
-            let [was, is] = self.states_of(actor).map(|it| it.looks.has(Look::Member));
-            if was != is {
-                let verb = if is { "joins" } else { "leaves" };
-                self.about(
-                    CHANGE,
-                    actor,
-                    0..0,
-                    &format!("{verb} the {}", self.picture.legend.group),
-                );
-            }
-        }
-    }
-
-    /// The common HW of a model.
     fn commit(&mut self) {
-        let (Some(from), Some(to)) = (self.before.committed, self.after.committed) else { return };
-        let name = self.picture.legend.committed;
-        let (weight, words) = match to.cmp(&from) {
-            std::cmp::Ordering::Equal => return,
-            std::cmp::Ordering::Greater => (DECISION, format!("the {name} rises to {to}")),
-            std::cmp::Ordering::Less => (LOSS, format!("the {name} goes back from {from} to {to}")),
-        };
-        let offsets = from.min(to) + 1..from.max(to) + 1;
-        self.all.push(Effect { words, weight, actor: None, offsets });
+        if let (Some(from), Some(to)) = (self.before.committed, self.after.committed)
+            && from != to
+        {
+            self.add(if to > from { DECISION } else { LOSS }, None, Kind::Commit { from, to });
+        }
     }
 
     /// Answers to clients, the notes of nodes, and rejected messages. With a clock, a step has too many of the others.
@@ -223,9 +277,9 @@ impl<'p> Effects<'p> {
                 continue;
             }
             let weight = match kind.tone {
-                // The fields of the harm are details, for a step that shows nothing else.
-                _ if *kind == HARM && !self.all.is_empty() => continue,
-                _ if *kind == HARM => CHANGE,
+                // The line of the harm has its fields.
+                _ if *kind == HARM && !self.picture.wrong_fields.is_empty() => continue,
+                _ if *kind == HARM => LOSS,
                 _ if is_rejection => DETAIL,
                 // The log has shown this loss.
                 Tone::Bad if has_loss => continue,
@@ -233,15 +287,16 @@ impl<'p> Effects<'p> {
                 Tone::Good => DECISION,
                 Tone::Notable | Tone::Plain => CHANGE,
             };
-            let mut words = self.picture.words_of(event).into_owned();
-            if let Some(name) =
-                event.actor.filter(|_| is_rejection).and_then(|it| self.picture.actors.get(it))
-            {
-                words = format!("{name} {words}");
-            }
-            self.add(weight, event.actor, words);
+            self.add(weight, event.actor, Kind::Event(event));
         }
     }
+}
+
+/// The first named cell of an actor with an epoch has the protocol's words for that.
+fn epoch_of(actor: &ActorState) -> Option<Epoch> {
+    let epoch = actor.epoch?;
+    let named = actor.cells.iter().find(|(name, _)| !name.is_empty()).cloned();
+    Some(named.unwrap_or_else(|| ("epoch".into(), epoch.to_string())))
 }
 
 impl Picture {
@@ -272,64 +327,5 @@ impl Picture {
         let mut entries: Vec<_> = entries.filter(|it| offsets.contains(&it.offset)).collect();
         entries.reverse();
         entries
-    }
-
-    fn members_in(&self, state: &State) -> Vec<&str> {
-        let all = self.actors.iter().zip(&state.actors);
-        all.filter(|(_, it)| it.looks.has(Look::Member)).map(|(name, _)| name.as_str()).collect()
-    }
-}
-
-/// A state shows the members of this leader alone; a deposed one has others. The first cell of a leader is its epoch.
-fn is_latest_leader(actor: &ActorState, state: &State) -> bool {
-    let epoch = |it: &ActorState| it.cells.first()?.1.parse::<u64>().ok();
-    let leaders = state.actors.iter().filter(|it| it.looks.has(Look::Leads));
-    actor.looks.has(Look::Leads) && leaders.filter(|it| epoch(it) >= epoch(actor)).count() == 1
-}
-
-/// The parts of a list that an earlier list lacks, or else all of it.
-fn new_parts(earlier: &str, list: &str) -> String {
-    let known = parts_of(earlier);
-    let mut parts = parts_of(list);
-    parts.retain(|it| !known.contains(it));
-    if parts.is_empty() { list.into() } else { parts.join(", ") }
-}
-
-/// Splits a text at the commas that a blank follows, outside of brackets.
-fn parts_of(list: &str) -> Vec<&str> {
-    let (mut parts, mut start, mut depth) = (Vec::new(), 0, 0_usize);
-    for (index, letter) in list.char_indices() {
-        match letter {
-            '(' | '[' | '{' => depth += 1,
-            ')' | ']' | '}' => depth = depth.saturating_sub(1),
-            ',' if depth == 0 && list[index..].starts_with(", ") => {
-                parts.push(&list[start..index]);
-                start = index + 2;
-            }
-            _ => {}
-        }
-    }
-    parts.push(&list[start..]);
-    parts
-}
-
-fn offsets_of(entries: &[&LogEntry]) -> Range<u64> {
-    entries.first().zip(entries.last()).map_or(0..0, |(first, last)| first.offset..last.offset + 1)
-}
-
-fn value_of(entry: &LogEntry) -> &str {
-    match entry.text.split(BEFORE_EPOCH).next().unwrap_or_default() {
-        _ if entry.is_compacted() => "a snapshot",
-        NO_VALUE | "" => "a blank entry",
-        value => value,
-    }
-}
-
-fn values_of(entries: &[&LogEntry]) -> String {
-    let mut values: Vec<_> = entries.iter().map(|it| value_of(it)).collect();
-    values.dedup();
-    match &values[..] {
-        [first, .., last] if values.len() > ENTRIES_MAX => format!("{first} to {last}"),
-        all => all.join(", "),
     }
 }

@@ -1,12 +1,12 @@
 //! Chooses the steps of a story.
 
 use super::Candidate;
-use super::effects::{self, Effect};
+use super::effects::{self, ASIDE, Effect, Kind};
 use crate::deliveries::{Delay, Delivery};
 use crate::{Picture, Step, ViolationPicture};
 use highwater_base::sort;
 use highwater_engine::model::notable_answer;
-use highwater_engine::panel::Fate;
+use highwater_engine::panel::{Fate, Tone};
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -28,17 +28,22 @@ const SAME_OFFSET: u32 = 3;
 const LATE_ARRIVAL: u32 = 20;
 
 /// The steps up to the violation that are no routine, have an effect, or send a message that is delayed.
-pub(super) fn candidates(picture: &Picture, violation: &ViolationPicture) -> Vec<Candidate> {
+pub(super) fn candidates<'p>(
+    picture: &'p Picture,
+    violation: &ViolationPicture,
+) -> Vec<Candidate<'p>> {
     let last = violation.step.min(picture.steps.len().saturating_sub(1));
     let mut deliveries = BTreeMap::<_, Vec<_>>::new();
     let mut origins = BTreeSet::new();
     for delivery in picture.deliveries().into_iter().filter(|it| it.step <= last) {
-        origins.extend(is_delayed(&delivery).then_some(delivery.sent));
+        let is_origin = is_delayed(&delivery) || outlasts_harm(picture, &delivery);
+        origins.extend(is_origin.then_some(delivery.sent));
         deliveries.entry(delivery.step).or_default().push(delivery);
     }
     let mut all = Vec::new();
     let mut moments = picture.moments();
-    while let Some((index, step, before, after)) = moments.step().filter(|it| it.0 <= last) {
+    while let Some((index, _, before, after)) = moments.step().filter(|it| it.0 <= last) {
+        let step = &picture.steps[index];
         let is_required = index == last || picture.is_harm(index);
         if !is_required && (index == 0 || step.refused) {
             continue;
@@ -59,7 +64,7 @@ pub(super) fn candidates(picture: &Picture, violation: &ViolationPicture) -> Vec
         let relevances: Vec<_> = effects.iter().map(|it| relevance(it, violation)).collect();
         let effects: Vec<_> = effects.into_iter().zip(relevances).collect();
         let is_routine = delivery.is_some() || is_routine(step);
-        let is_news = !effects.is_empty() || notable_answer(&step.answer).is_some();
+        let is_news = has_news(&effects) || notable_answer(&step.answer).is_some();
         if is_required || is_news || !is_routine || delivery.is_some() || origins.contains(&index) {
             let best = effects.iter().map(|&(_, relevance)| relevance).max().unwrap_or(0);
             let score = best + if is_routine { 0 } else { NO_ROUTINE };
@@ -70,25 +75,31 @@ pub(super) fn candidates(picture: &Picture, violation: &ViolationPicture) -> Vec
 }
 
 /// One of the late messages of a step that were accepted, if possible at an actor of the violation.
-fn late_arrival(
+fn late_arrival<'p>(
     picture: &Picture,
     arrivals: &[Delivery],
     violation: &ViolationPicture,
-) -> Option<Effect> {
+) -> Option<Effect<'p>> {
     let is_accepted = |it: &Delivery| {
         picture.messages[it.message].arrivals.iter().any(|it| it.fate == Fate::Delivered)
     };
     let late = arrivals.iter().filter(|it| it.is_late() && is_accepted(it));
     let receiver = |it: &Delivery| picture.messages[it.message].to;
     let best = late.min_by_key(|it| (!violation.actors.contains(&receiver(it)), it.sent))?;
-    let words = picture.arrival_in_words(*best, false)?;
-    Some(Effect { words, weight: LATE_ARRIVAL, actor: Some(receiver(best)), offsets: 0..0 })
+    Some(Effect { kind: Kind::Arrival(*best), weight: LATE_ARRIVAL, actors: vec![receiver(best)] })
 }
 
-fn relevance(effect: &Effect, violation: &ViolationPicture) -> u32 {
-    let has_actor = effect.actor.is_some_and(|it| violation.actors.contains(&it));
-    let has_offset = violation.offset.is_some_and(|it| effect.offsets.contains(&it));
+fn relevance(effect: &Effect<'_>, violation: &ViolationPicture) -> u32 {
+    if effect.weight == ASIDE {
+        return 0;
+    }
+    let has_actor = effect.actors.iter().any(|it| violation.actors.contains(it));
+    let has_offset = violation.offset.is_some_and(|it| effect.offsets().contains(&it));
     effect.weight + SAME_ACTOR * u32::from(has_actor) + SAME_OFFSET * u32::from(has_offset)
+}
+
+fn has_news(effects: &[(Effect<'_>, u32)]) -> bool {
+    effects.iter().any(|(effect, _)| effect.weight > ASIDE)
 }
 
 fn is_routine(step: &Step) -> bool {
@@ -97,32 +108,38 @@ fn is_routine(step: &Step) -> bool {
     operation["op"].as_str().is_some_and(|it| ROUTINE.contains(&it))
 }
 
-/// The required steps, and the best of the others, in the order of the run.
-pub(super) fn choose(picture: &Picture, mut all: Vec<Candidate>) -> Vec<Candidate> {
+/// The required steps, their background, and the best of the others, in the order of the run.
+pub(super) fn choose<'p>(picture: &Picture, mut all: Vec<Candidate<'p>>) -> Vec<Candidate<'p>> {
     let mut chosen = required(picture, &all);
+    let room = USUAL_STEPS.saturating_sub(chosen.len()).max(OTHERS_MIN);
+    chosen.extend(background(picture, &all));
     let mut others: Vec<_> =
         all.iter().filter(|it| it.score > 0 && !chosen.contains(&it.step)).collect();
     sort::by_key(&mut others, |it| Reverse((it.score, it.step)));
-    let room = USUAL_STEPS.saturating_sub(chosen.len()).max(OTHERS_MIN);
     chosen.extend(others.iter().take(room).map(|it| it.step));
+    // A step may be wrong only because of a message that its actor has sent before, such as a proposal.
+    let told = all.iter().filter(|it| chosen.contains(&it.step)).filter_map(|it| it.delivery);
+    let origins: Vec<_> = told.filter(|it| outlasts_harm(picture, it)).map(|it| it.sent).collect();
+    chosen.extend(origins);
     all.retain(|it| chosen.contains(&it.step));
     all
 }
 
 /// The violation, the harm, and the late messages with their origins.
-fn required(picture: &Picture, all: &[Candidate]) -> BTreeSet<usize> {
-    let is_decisive = |it: &&Candidate| {
+fn required(picture: &Picture, all: &[Candidate<'_>]) -> BTreeSet<usize> {
+    let is_decisive = |it: &&Candidate<'_>| {
         picture.is_harm(it.step) || all.last().is_some_and(|last| last.step == it.step)
     };
     let mut steps: BTreeSet<_> = all.iter().filter(is_decisive).map(|it| it.step).collect();
     let decisive = all.iter().filter(is_decisive).filter_map(|it| it.delivery);
     let mut messages: Vec<_> = decisive.collect();
+    steps.extend(messages.iter().filter_map(|it| it.original));
     // Shrinking has removed each delivery that the violation does not need, so any late one may be its cause. If a rule
     // shows which step does the harm, one without a visible effect is required only if it has outlived a process.
     let knows_harm = all.iter().any(|it| picture.is_harm(it.step));
-    let suspect = |it: &Candidate| {
+    let suspect = |it: &Candidate<'_>| {
         let delivery = it.delivery.filter(Delivery::is_late)?;
-        (!knows_harm || !it.effects.is_empty() || crash_during(&delivery).is_some())
+        (!knows_harm || has_news(&it.effects) || crash_during(&delivery).is_some())
             .then_some(delivery)
     };
     messages.extend(all.iter().rev().filter_map(suspect).take(LATE_MAX));
@@ -134,6 +151,44 @@ fn required(picture: &Picture, all: &[Candidate]) -> BTreeSet<usize> {
         }
     }
     steps
+}
+
+/// What the nodes of the decisive steps rely on: the election of each. An answer also needs its node's last note, such
+/// as of a lease, and the answer before it.
+fn background(picture: &Picture, all: &[Candidate<'_>]) -> Vec<usize> {
+    let tone = |effect: &Effect<'_>| match effect.kind {
+        Kind::Event(event) => Some(picture.kind_of(event).tone),
+        _ => None,
+    };
+    let mut steps = Vec::new();
+    for decisive in all.iter().filter(|it| picture.has_nodes() && picture.is_decisive(it.step)) {
+        let last = |is_wanted: &dyn Fn(&Effect<'_>) -> bool| {
+            let mut earlier = all.iter().rev().filter(|it| it.step < decisive.step);
+            earlier
+                .find_map(|it| Some((it.step, &it.effects.iter().find(|it| is_wanted(&it.0))?.0)))
+        };
+        let actor = picture.steps[decisive.step].events.first().and_then(|it| it.actor);
+        let is_own = |it: &Effect<'_>| it.actors == actor.as_slice();
+        let role =
+            last(&|it| is_own(it) && matches!(it.kind, Kind::Leads { .. } | Kind::StepsDown));
+        steps.extend(role.filter(|it| matches!(it.1.kind, Kind::Leads { .. })).map(|it| it.0));
+        let answers = decisive.effects.iter().any(|it| tone(&it.0) == Some(Tone::Good));
+        if answers {
+            steps.extend(last(&|it| is_own(it) && tone(it) == Some(Tone::Notable)).map(|it| it.0));
+            steps.extend(last(&|it| tone(it) == Some(Tone::Good)).map(|it| it.0));
+        }
+    }
+    steps
+}
+
+/// Whether a node does harm while its message is in flight.
+fn outlasts_harm(picture: &Picture, delivery: &Delivery) -> bool {
+    let sender = Some(picture.messages[delivery.message].from);
+    let mut harms = picture.remedies.iter().filter_map(|it| it.step);
+    harms.any(|step| {
+        (delivery.sent + 1..delivery.step).contains(&step)
+            && picture.steps[step].events.first().is_some_and(|it| it.actor == sender)
+    })
 }
 
 /// A message that arrives at once has no story of its own.

@@ -25,7 +25,7 @@ impl Report {
     pub(super) fn pages(&self, folder: &Path) -> Result<Pages, Failed> {
         let mut pages = Pages::default();
         for (name, picture) in &self.pictures {
-            pages.add(folder.join(name), &picture.html())?;
+            pages.add(folder.join(name), &picture.html_of_command(Some("index.html")))?;
         }
         let index = highwater_render::document(&self.title, &self.body);
         pages.add(folder.join("index.html"), &index)?;

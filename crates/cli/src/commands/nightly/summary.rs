@@ -99,7 +99,7 @@ pub(super) fn write_pages<M: Checked>(
         let picture = example.picture.clone().in_file(file.as_ref());
         let page =
             format!("findings/{}.html", Path::new(file).file_stem().unwrap_or_default().display());
-        match PAGE.write(&out.join(&page), &picture.html()) {
+        match PAGE.write(&out.join(&page), &picture.html_of_command(Some("../index.html"))) {
             Ok(()) => finding.page = Some(page),
             Err(why) => errors.push(why.into()),
         }

@@ -5,7 +5,6 @@ use crate::report::{
     Ending, NightlyFinding, NightlyResult, NightlyVerdict, Stage, Symptoms, unsaved,
 };
 use highwater_base::text::{counted, cut, for_terminal, printable};
-use highwater_engine::result::Cause;
 
 /// Maximum number of causes that are printed.
 const CAUSES_MAX: usize = 10;
@@ -16,7 +15,6 @@ const LETTERS_MAX: usize = 200;
 /// A finished run.
 pub(super) struct Text<'r> {
     pub(super) result: &'r NightlyResult,
-    pub(super) limits_sequences: bool,
     pub(super) shows_coverage: bool,
     pub(super) summaries: &'r Summaries<'r>,
     /// The story of the gravest finding; may be empty.
@@ -104,6 +102,10 @@ impl Text<'_> {
                 (None, Some(scenario)) => text.push_str(&unsaved(scenario)),
                 (None, None) => {}
             }
+            if let files @ 1.. = cause.iter().map(|it| it.other_files.len() as u64).sum() {
+                let files = counted(files, "more file");
+                text.push_str(&format!("    {files} with this cause, which the summary names\n"));
+            }
             let mut others = Vec::new();
             for name in cause[1..].iter().map(|it| it.invariant.as_ref().unwrap_or(&it.signature)) {
                 others.extend((!others.contains(&name.as_str())).then_some(name.as_str()));
@@ -138,30 +140,10 @@ impl Text<'_> {
         if let Some(index) = self.path("index.html").filter(|_| has_pages) {
             files.push(format!("a page for each finding: {index}"));
         }
-        let has_failed = self.result.stages.iter().any(|stage| stage.ending == Ending::NotRun);
-        let has_limit = self
-            .result
-            .why_undecided
-            .iter()
-            .any(|it| [Cause::Limit, Cause::NeverJudged].contains(&it.cause));
-        let next = match self.result.verdict {
-            _ if summaries.is_empty() => "make the folder of --out writable, and run again",
-            NightlyVerdict::Violated if has_pages => {
-                "replay a finding. To keep it as a test, copy its file to a folder, and name that with --regression"
-            }
-            NightlyVerdict::Violated => "run the command of a finding, or read it in the summary",
-            NightlyVerdict::Incomplete if !self.result.findings.is_empty() => {
-                "find out why that step does not end: its scenario leads there"
-            }
-            NightlyVerdict::Incomplete if has_limit => "close the first gap, and run again",
-            NightlyVerdict::Incomplete if has_failed => {
-                "see the stages marked NOT RUN, and run again"
-            }
-            NightlyVerdict::Incomplete if self.limits_sequences => {
-                "raise --sequences and --for, so that the searches test every invariant"
-            }
-            NightlyVerdict::Incomplete => "raise --for, so that the searches test every invariant",
-            NightlyVerdict::Interrupted | NightlyVerdict::Clean => "run again, to the end",
+        let next = if summaries.is_empty() {
+            "make the folder of --out writable, and run again"
+        } else {
+            self.result.next_step()
         };
         let files = if files.is_empty() { String::new() } else { files.join("; ") + "\n" };
         format!("{files}next: {next}\n")

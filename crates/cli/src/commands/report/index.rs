@@ -44,7 +44,7 @@ impl IndexOptions {
         let (mut pages, mut entries) = (Pages::default(), Vec::new());
         for ((file, scenario), page) in self.files.iter().zip(&scenarios).zip(names) {
             let picture = Picture::of(scenario).in_file(file);
-            pages.add(self.out.join(&page), &picture.html())?;
+            pages.add(self.out.join(&page), &picture.html_of_command(Some("index.html")))?;
             entries.push(IndexEntry::of(&picture, Some(page)));
         }
         let title = match entries.len() {

@@ -90,7 +90,7 @@ impl<M: Checked> SearchRun<'_, M> {
         findings: &[(Option<&Path>, &Finding<M>)],
     ) -> Result<(), Failed> {
         let Some(folder) = &self.search.html else { return Ok(()) };
-        let mut pages = Pages::default();
+        let (mut pages, list) = (Pages::default(), folder.join("search.html"));
         let add = |&(file, finding): &(Option<&Path>, &Finding<M>)| {
             // The page of an unsaved finding offers its scenario under this name.
             let name = finding.file_name();
@@ -102,10 +102,10 @@ impl<M: Checked> SearchRun<'_, M> {
                     file.display()
                 ));
             }
-            Some(pages.add_of(folder, file, picture?))
+            Some(pages.add_of(&list, file, picture?))
         };
         let found = findings.iter().filter_map(add).collect::<Result<Vec<_>, _>>()?;
-        pages.add(folder.join("search.html"), &survey::of_search(result, &found))?;
+        pages.add(list, &survey::of_search(result, &found))?;
         pages.publish(!self.search.json)
     }
 

@@ -226,7 +226,12 @@ impl<'r, M: Checked> Findings<'r, M> {
                 let report = picture.coloured_text_of_a_finding(width());
                 self.next = story_after(&report, picture, width());
                 if let Some(file) = &file {
-                    self.next += &next_steps(&example.file, picture, file, &search.out);
+                    self.next += &next_steps(
+                        &example.file,
+                        picture,
+                        [file, &search.out],
+                        search.html.is_some(),
+                    );
                 }
                 print(&report)?;
             } else {

@@ -5,7 +5,7 @@ use crate::commands::ui::walked;
 use crate::lab::Lab;
 use crate::lab::options::ModelArguments;
 use highwater_engine::scenario::ScenarioError;
-use highwater_engine::walk::going_on;
+use highwater_engine::walk::{as_saved, going_on};
 use highwater_render::Picture;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -58,6 +58,8 @@ pub(super) enum Route {
     Here,
     /// A path to a violation or to the goal, among the next states.
     Ahead,
+    /// The run as a Rust test. This and the other saved forms have the whole run, as `replay` shows it.
+    RustTest,
     /// The run as a Mermaid diagram.
     Mermaid,
     /// The run as an ITF trace.
@@ -74,6 +76,7 @@ impl Route {
             "run" => Self::Run,
             "here" => Self::Here,
             "ahead" => Self::Ahead,
+            "rust-test" => Self::RustTest,
             "mermaid" => Self::Mermaid,
             "itf" => Self::Itf,
             "page" => Self::Page,
@@ -99,20 +102,17 @@ pub(super) fn answer(
     let scenario = scenario.map_err(in_words)?;
     let scenario = going_on(&scenario, question.keep, &question.take)?;
     let selection = walked::checking(&scenario, &question.besides);
-    let picture = || {
-        if question.has_ended {
-            Picture::checking(&scenario, selection)
-        } else {
-            walked::picture_so_far(&scenario, selection)
-        }
-    };
+    let saved = || as_saved(scenario.clone(), selection);
+    let picture = || Picture::of(&saved());
     Ok(match asked {
         Route::Start => unreachable!("`Start` is handled above"),
-        Route::Run => as_json(&picture()),
+        Route::Run if question.has_ended => as_json(&Picture::checking(&saved(), selection)),
+        Route::Run => as_json(&walked::picture_so_far(&saved(), selection)),
         Route::Here => walked::here(&scenario, selection).to_string(),
         Route::Ahead => {
             as_json(&walked::ahead(&scenario, selection, &question.goal, question.states, go_on)?)
         }
+        Route::RustTest => picture().rust_test(),
         Route::Mermaid => picture().mermaid(),
         Route::Itf => picture().itf(NonZeroUsize::MIN).map_err(|error| error.to_string())?,
         Route::Page => picture().html(),

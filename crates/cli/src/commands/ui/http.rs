@@ -19,6 +19,7 @@ const HEADERS_MAX: usize = 100;
 /// The status code with its name, as in the status line.
 pub(super) type Status = &'static str;
 pub(super) const OK: Status = "200 OK";
+pub(super) const REDIRECT: Status = "307 Temporary Redirect";
 pub(super) const BAD_REQUEST: Status = "400 Bad Request";
 pub(super) const FORBIDDEN: Status = "403 Forbidden";
 pub(super) const NOT_FOUND: Status = "404 Not Found";
@@ -44,7 +45,7 @@ pub(super) struct Head {
 #[derive(Debug)]
 pub(super) struct Answer {
     pub(super) status: Status,
-    pub(super) headers: Vec<(&'static str, &'static str)>,
+    pub(super) headers: Vec<(&'static str, String)>,
     pub(super) body: String,
 }
 
@@ -312,7 +313,9 @@ mod tests {
             while let Some(head) = client.request() {
                 let body = client.body(&head, 10).map(|body| String::from_utf8(body).unwrap());
                 client.answer(match body {
-                    Ok(body) => Answer { status: OK, headers: vec![("x-path", "here")], body },
+                    Ok(body) => {
+                        Answer { status: OK, headers: vec![("x-path", "here".into())], body }
+                    }
                     Err(status) => Answer::empty(status),
                 });
             }

@@ -4,7 +4,7 @@
 use crate::commands::ui::answer::{Opened, Route, answer};
 use crate::commands::ui::http::{
     A_MOMENT, Answer, BAD_REQUEST, CONTENT_TOO_LARGE, Client, FORBIDDEN, Head, NOT_FOUND, OK,
-    UNAVAILABLE,
+    REDIRECT, UNAVAILABLE,
 };
 use crate::lab::{Failed, Lab, interrupt};
 use highwater_base::parallel::lock;
@@ -115,6 +115,11 @@ impl Server<'_> {
 
     fn answer(&self, client: &mut Client, head: &Head) -> Answer {
         let Some(path) = self.admits(head) else { return Answer::empty(FORBIDDEN) };
+        let Some(path) = path.strip_prefix('/') else {
+            // The page's requests are relative to the folder.
+            let headers = vec![("location", format!("/{}/", self.token))];
+            return Answer { status: REDIRECT, headers, body: String::new() };
+        };
         let (status, content_type, body) = self.answer_admitted(client, head, path);
         let mut headers = vec![
             ("cache-control", "no-store"),
@@ -125,6 +130,7 @@ impl Server<'_> {
         if !body.is_empty() {
             headers.push(("content-type", content_type));
         }
+        let headers = headers.into_iter().map(|(name, value)| (name, value.into())).collect();
         Answer { status, headers, body }
     }
 
@@ -173,14 +179,15 @@ impl Server<'_> {
         answer
     }
 
-    /// Returns the requested path if the request has the secret key and comes from the server's own page.
+    /// Returns the path after the key, if the request has the secret key and comes from the server's own page.
     fn admits<'a>(&self, head: &'a Head) -> Option<&'a str> {
         let is_host = |host: &str| self.hosts.iter().any(|known| known == host);
         let is_own = |origin: &str| origin.strip_prefix("http://").is_some_and(is_host);
         let is_admitted = head.values("host").next().is_some()
             && head.values("host").all(is_host)
             && head.values("origin").all(is_own);
-        let (token, path) = head.path.strip_prefix('/')?.split_once('/')?;
+        let path = head.path.strip_prefix('/')?;
+        let (token, path) = path.split_at(path.find('/').unwrap_or(path.len()));
         (is_admitted && is_same(token, &self.token)).then_some(path)
     }
 }

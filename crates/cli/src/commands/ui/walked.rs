@@ -29,11 +29,10 @@ pub(super) fn checking(file: &AnyScenario, besides: &[String]) -> Selection {
 
 /// The picture of the run without quiescence and recovery.
 pub(super) fn picture_so_far(file: &AnyScenario, selection: Selection) -> Picture {
-    let violated = walk::violated(&file.scenario, selection);
-    let file = ScenarioFile { expectation: None, ..file.clone() };
-    // If the user saves this scenario, the file expects the violation.
-    let file = violated.map_or(file.clone(), |failure| file.expecting(&failure));
-    Picture::so_far(&file, selection)
+    let mut picture = Picture::so_far(file, selection);
+    // The file's expectation is about the whole run.
+    picture.expectation_met = None;
+    picture
 }
 
 /// The operations that can follow, facts about the state, and the status of each property.
@@ -47,7 +46,7 @@ pub(super) fn here(file: &AnyScenario, selection: Selection) -> Value {
         "offers": offers,
         "over": over,
         "can_be_left": scenario.model.run_facts().later_phases.is_some(),
-        "statements": walk::statements_after(scenario),
+        "conditions": walk::conditions(&walk::fields_after(scenario)),
         "checks": walk::checks(scenario, selection),
     })
 }
@@ -61,5 +60,5 @@ pub(super) fn ahead(
     go_on: &dyn Fn() -> bool,
 ) -> Result<Ahead, String> {
     let goal = (!goal.trim().is_empty()).then(|| Goal::parse(goal)).transpose()?;
-    Ok(walk::look_ahead(&file.scenario, selection, goal.as_ref(), states, go_on))
+    walk::look_ahead(&file.scenario, selection, goal.as_ref(), states, go_on)
 }

@@ -46,7 +46,7 @@ impl Coverage {
                 Gap { sequences: it.undecided_sequences, ..gap }
             });
         let halted = self.halted_sequences.filter(|&it| it > 0).map(|count| {
-            let gap = Cause::Limit.gap("their rest, because a limit of the model ended them early");
+            let gap = Cause::Limit.gap("a limit of the model ended the run early");
             let brief = format!("a limit of the model ended {}", counted(count, "sequence"));
             Gap { sequences: Some(count), ..gap.in_brief(brief) }
         });

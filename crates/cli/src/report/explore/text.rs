@@ -2,8 +2,9 @@
 
 use super::{ExploreReport, configuration_of};
 use crate::lab::typed::Typed;
+use crate::report::FindingRow;
 use crate::report::summary::{ROOM, reason_of};
-use crate::report::survey::{FindingPage, counts_of_exploration};
+use crate::report::survey::counts_of_exploration;
 use crate::report::{Summary, is_fault_parameter};
 use highwater_base::text::{counted, shell_quoted};
 use highwater_engine::explore::{Explored, Extent};
@@ -51,8 +52,9 @@ impl<M: Checked> ExploreReport<'_, M> {
     }
 
     /// The page of the result, after this number of seconds.
-    pub(crate) fn html(&self, pages: &[FindingPage], seconds: f64, typed: &Typed) -> String {
-        self.summary(Some(seconds), typed).page(counts_of_exploration(&self.json(), pages))
+    pub(crate) fn html(&self, findings: &[FindingRow], seconds: f64, typed: &Typed) -> String {
+        self.summary(Some(seconds), typed)
+            .page(findings, counts_of_exploration(&self.json(), findings))
     }
 
     /// What the exploration has checked in this number of seconds, and what is left.

@@ -2,8 +2,8 @@
 
 use super::{ProofReport, bounds_of, result_of};
 use crate::lab::typed::Typed;
+use crate::report::FindingRow;
 use crate::report::explore::configuration_of;
-use crate::report::survey::FindingPage;
 use crate::report::{Summary, is_fault_parameter};
 use highwater_engine::model::Checked;
 use highwater_engine::result::Verdict;
@@ -100,19 +100,18 @@ impl<M: Checked> ProofReport<'_, M> {
         }
     }
 
-    pub(crate) fn html(&self, pages: &[FindingPage], seconds: f64, typed: &Typed) -> String {
+    pub(crate) fn html(&self, findings: &[FindingRow], seconds: f64, typed: &Typed) -> String {
         let mut survey = Survey::new("Any network", "proof");
-        survey.links("Found", pages.iter().map(|one| (&*one.name, &*one.page)));
         let rows = self.ladder.rungs.iter().map(|rung| {
             let (words, is_bad) = (result_of(rung).to_owned(), rung.end != End::Proved);
             let [bounds, options] = [bounds_of(rung), rung.options.clone()].map(Cell::from);
             let [boxes, states] = [rung.boxes, rung.states].map(|it| Cell::from(it.to_string()));
-            vec![bounds, Cell { words, is_bad, page: None }, boxes, states, options]
+            vec![bounds, Cell { is_bad, ..words.into() }, boxes, states, options]
         });
         let head = ["bounds", "result", "boxes", "states", "options for these bounds alone"]
             .map(String::from);
         survey.table("Bounds", "The cheapest come first.", &head, &rows.collect::<Vec<_>>());
-        self.summary(seconds, typed).page(survey)
+        self.summary(seconds, typed).page(findings, survey)
     }
 }
 

@@ -2,11 +2,13 @@
 //!
 //! Searches, explorations, proofs and nightly runs each build a [`Summary`], which is shown as text, Markdown or a page.
 
+mod findings;
 mod markdown;
 mod page;
 mod searches;
 mod text;
 
+pub(crate) use findings::FindingRow;
 pub(crate) use searches::is_fault_parameter;
 pub(super) use text::ROOM;
 

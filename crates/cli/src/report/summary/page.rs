@@ -1,20 +1,28 @@
 //! A summary as the head of a page, in the design of a finding's.
 
-use super::{Summary, remedy_as, with_code};
+use super::{FindingRow, Summary, findings, remedy_as};
+use highwater_base::page::{self, made_by};
 use highwater_base::text::{harmless, published};
 use highwater_engine::result::{Cause, Gap, Verdict};
 use highwater_render::{Cell, Survey};
 
 impl Summary {
-    /// A page that has this summary, the sections of `survey`, and the details.
-    pub(in crate::report) fn page(&self, mut survey: Survey) -> String {
-        let details: Vec<_> = self.details.iter().map(|it| vec![Cell::from(it.clone())]).collect();
+    /// A page that has the findings, this summary, the sections of `survey`, and the details.
+    pub(in crate::report) fn page(&self, findings: &[FindingRow], mut survey: Survey) -> String {
+        let details: Vec<_> = self.details.iter().map(|it| vec![Cell::prose(it.clone())]).collect();
         survey.table("Further counts", "", &[], &details);
-        survey.html_after(&format!("<div class=\"head\">{}{}</div>", self.tested(), self.open()))
+        let (verdict, tested, open) = (self.verdict(), self.tested(), self.open());
+        let first = match findings {
+            [] => format!("<div class=\"what\">{verdict}"),
+            _ => format!(
+                "<div class=\"wide\">{verdict}{}</div><div class=\"what\">",
+                findings::html(findings)
+            ),
+        };
+        survey.html_after(&format!("<div class=\"head\">{first}{tested}</div>{open}</div>"))
     }
 
-    /// The verdict, the facts and the next step.
-    fn tested(&self) -> String {
+    fn verdict(&self) -> String {
         let badge = match self.verdict {
             Verdict::Clean => "<span class=\"verdict clean\">✓ Clean</span>",
             Verdict::Violated => "<span class=\"verdict violated\">✗ Violated</span>",
@@ -22,25 +30,23 @@ impl Summary {
                 "<span class=\"verdict\">? No verdict</span>"
             }
         };
-        let mut html = format!(
-            "<div class=\"what\"><p class=\"eyebrow\">{badge}</p><h1>{}</h1>",
-            text(&self.headline)
-        );
-        html.extend(self.lead.iter().map(|it| format!("<p>{}</p>", text(it))));
+        format!("<p class=\"eyebrow\">{badge}</p><h1>{}</h1>", text(&self.headline))
+    }
+
+    /// The facts, the next step, and the command.
+    fn tested(&self) -> String {
+        let mut html: String = self.lead.iter().map(|it| format!("<p>{}</p>", prose(it))).collect();
         html += "<dl class=\"terms\">";
         for (label, words) in self.facts.iter().chain(&self.notes) {
-            html += &format!("<dt>{label}</dt><dd>{}</dd>", text(words));
+            html += &format!("<dt>{label}</dt><dd>{}</dd>", prose(words));
         }
         html += "</dl>";
         if !self.next.is_empty() {
-            html += &format!(
-                "<p class=\"next-step\"><b>Next:</b> {}</p>",
-                with_code(&self.next, code, text)
-            );
+            html += &format!("<p class=\"next-step\"><b>Next:</b> {}</p>", prose(&self.next));
         }
         let commands = self.commands.iter().map(|it| code(&format!("{} {it}", published())));
         html.extend(commands.map(|it| format!("<p>{it}</p>")));
-        html + "</div>"
+        html + &made_by()
     }
 
     fn open(&self) -> String {
@@ -60,10 +66,8 @@ fn row(gap: &Gap) -> String {
     let is_grave = gap.cause.decides(true)
         || [Cause::NeverSatisfied, Cause::NeverSucceeded].contains(&gap.cause);
     let class = if is_grave { " class=\"bad\"" } else { "" };
-    let reason = gap
-        .reason
-        .as_deref()
-        .map(|it| format!(" <span class=\"reason\">({})</span>", with_code(it, code, text)));
+    let reason =
+        gap.reason.as_deref().map(|it| format!(" <span class=\"reason\">({})</span>", prose(it)));
     // Without a remedy, the subject has the whole row.
     let (span, remedy) = match &gap.remedy {
         Some(remedy) => ("", format!("<td>{}</td>", remedy_as(remedy, code, text))),
@@ -72,13 +76,17 @@ fn row(gap: &Gap) -> String {
     format!(
         "<tr><th scope=\"row\"><span{class}>{}</span></th><td{span}>{}{}</td>{remedy}</tr>",
         text(&gap.heading()),
-        text(&gap.subject),
+        prose(&gap.subject),
         reason.unwrap_or_default()
     )
 }
 
 fn text(words: &str) -> String {
     highwater_render::escaped(&harmless(words))
+}
+
+fn prose(words: &str) -> String {
+    page::with_code(&harmless(words))
 }
 
 fn code(words: &str) -> String {

@@ -16,6 +16,8 @@ pub(super) struct Description {
     pub words: String,
     /// Whether the step changes nothing visible.
     pub is_idle: bool,
+    /// The first note of the node.
+    pub note: Option<String>,
 }
 
 /// A node before its step.
@@ -70,13 +72,14 @@ impl Before {
         if is_idle {
             parts.push("no visible change".into());
         }
+        let note = notes.first().cloned();
         parts.extend(notes);
         let answers = effects
             .answers
             .iter()
             .map(|(_, request, answer)| format!("{request:?} {}", answer.in_words()));
         parts.extend(listed(answers.collect()).into_iter().chain(sent));
-        Description { words: parts.join("; "), is_idle }
+        Description { words: parts.join("; "), is_idle, note }
     }
 }
 

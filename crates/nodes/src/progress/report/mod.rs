@@ -55,7 +55,13 @@ pub(crate) fn tell(spec: Spec<'_>, world: &World, story: &mut Story) {
         waits.push(late_end(spec, tick));
     }
 
+    let refusals = period.steps.iter().filter_map(|repeated| {
+        let Description { is_idle, note, .. } = &effects[&repeated.index];
+        let step = journal.entries[repeated.index].cause(spec.simulator.setup);
+        Some([step, note.clone().filter(|_| *is_idle)?])
+    });
     story.stall = Some(Stall {
+        refusals: refusals.collect(),
         summary: summary::of(&journal, end.requests()),
         plot: json!(Plot::of(&journal, end.requests(), stall, request)),
         looks: Vec::new(),

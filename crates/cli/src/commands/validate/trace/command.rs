@@ -80,7 +80,7 @@ impl TraceCommand {
         });
         let report = TraceReport::of_files(traces, |model| self.select(model))?;
         if let Some(out) = &self.html {
-            PAGE.write(out, &report.picture().html())?;
+            PAGE.write(out, &report.picture().html_of_command(None))?;
         }
         if self.json {
             let mut json = report.to_json();
