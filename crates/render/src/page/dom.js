@@ -35,8 +35,12 @@ const named = (name) => html('bdi', {}, shown(name));
 /** A sentence of ours, whose parts between backticks are code. */
 const withCode = (text) => text.split(/`([^`]+)`/).map((part, place) => (place % 2 ? html('code', {}, part) : part));
 
-/** A part of the evidence of a violation. Only that of a failed recovery is known to be our own text. */
-const asEvidence = ({ invariant }, text) => (invariant === 'recovery' ? withCode(text) : [text]);
+/** The evidence of a violation. It is our own text for a failed recovery. Otherwise only a last line of advice is. */
+function asEvidence({ invariant }, text) {
+  if (invariant === 'recovery') return withCode(text);
+  const end = text.lastIndexOf('\n');
+  return end < 0 || invariant === 'no-panic' ? [text] : [text.slice(0, end), ...withCode(text.slice(end))];
+}
 
 /** The data embedded in the page. */
 const readData = () => parseData(byId('picture').textContent);

@@ -346,7 +346,7 @@ function drawDetails() {
         'p',
         { class: 'broken' },
         html('b', {}, `✗ ${violation.invariant}: `),
-        asEvidence(violation, withoutAdvice(picture, { evidence: evidenceOf(picture, violation) })),
+        asEvidence(violation, evidenceOf(picture, violation)),
       ),
     ),
     changes.length === 0

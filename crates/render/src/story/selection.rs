@@ -153,8 +153,8 @@ fn required(picture: &Picture, all: &[Candidate<'_>]) -> BTreeSet<usize> {
     steps
 }
 
-/// What the nodes of the decisive steps rely on: the election of each. An answer also needs its node's last note, such
-/// as of a lease, and the answer before it.
+/// What the nodes of the decisive steps and of the violation rely on: the election of each. An answer also needs its
+/// node's last note, such as of a lease, and the answer before it.
 fn background(picture: &Picture, all: &[Candidate<'_>]) -> Vec<usize> {
     let tone = |effect: &Effect<'_>| match effect.kind {
         Kind::Event(event) => Some(picture.kind_of(event).tone),
@@ -169,9 +169,13 @@ fn background(picture: &Picture, all: &[Candidate<'_>]) -> Vec<usize> {
         };
         let actor = picture.steps[decisive.step].events.first().and_then(|it| it.actor);
         let is_own = |it: &Effect<'_>| it.actors == actor.as_slice();
-        let role =
-            last(&|it| is_own(it) && matches!(it.kind, Kind::Leads { .. } | Kind::StepsDown));
-        steps.extend(role.filter(|it| matches!(it.1.kind, Kind::Leads { .. })).map(|it| it.0));
+        let named = picture.violations.first().filter(|it| it.step == decisive.step);
+        for &node in actor.iter().chain(named.iter().flat_map(|it| &it.actors)) {
+            let role = last(&|it| {
+                it.actors == [node] && matches!(it.kind, Kind::Leads { .. } | Kind::StepsDown)
+            });
+            steps.extend(role.filter(|it| matches!(it.1.kind, Kind::Leads { .. })).map(|it| it.0));
+        }
         let answers = decisive.effects.iter().any(|it| tone(&it.0) == Some(Tone::Good));
         if answers {
             steps.extend(last(&|it| is_own(it) && tone(it) == Some(Tone::Notable)).map(|it| it.0));

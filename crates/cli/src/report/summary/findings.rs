@@ -1,6 +1,7 @@
 //! The table of findings with which the page of a violated result opens.
 
 use highwater_base::text::{counted, cut, harmless};
+use highwater_engine::vocabulary::PLAIN_VIOLATION;
 use highwater_render::{Cell, Picture, table};
 use highwater_types::PropertyId;
 
@@ -31,7 +32,8 @@ impl FindingRow {
         let Some(violation) = picture.violations.first() else {
             return Self { invariant: picture.name.clone(), page, ..Self::default() };
         };
-        let known_by = picture.remedies.first().map_or(violation.kind.clone(), |remedy| {
+        let kind = Some(violation.kind.clone()).filter(|it| it != PLAIN_VIOLATION);
+        let known_by = picture.remedies.first().map_or(kind.unwrap_or_default(), |remedy| {
             let rules: Vec<_> = remedy.rules.iter().map(|(name, _)| name.as_str()).collect();
             format!("prevented by {}", rules.join(" and "))
         });
