@@ -150,5 +150,5 @@ def test_a_story_gives_a_deposed_leader_no_foreign_isr(changed: Run, tmp_path: P
     write = {"op": "write", "node": "node-1", "value": "v1"}
     scenario = {"format": "highwater-scenario/2", "model": "test", "operations": [write]}
     (tmp_path / "write.json").write_text(json.dumps(scenario))
-    assert "commits v1 with the ISR node-1" in story("3 - self.id")
-    assert "commits v1;" in story("self.id")
+    assert "commits v1 with the ISR node-1;" in story("3 - self.id")
+    assert "commits v1 with the ISR node-1;" in story("self.id")
