@@ -1,7 +1,7 @@
 //! HTML pages for reports. Each is a single file that needs no network.
 
 use crate::own_files::FileKind;
-use crate::text::harmless;
+use crate::text::{harmless, with_code};
 use std::sync::OnceLock;
 
 /// The styles that pages of text, tables and bars add to [`STYLE`].
@@ -55,13 +55,8 @@ pub fn framed(names: [&str; 2], style: &str, main: &str) -> String {
 }
 
 /// Escapes a sentence of ours for HTML, and marks its parts between backticks as code.
-pub fn with_code(sentence: &str) -> String {
-    let (mut html, mut rest) = (String::new(), sentence);
-    while let [before, code, after] = rest.splitn(3, '`').collect::<Vec<_>>()[..] {
-        html += &format!("{}<code>{}</code>", escaped(before), escaped(code));
-        rest = after;
-    }
-    html + &escaped(rest)
+pub fn prose(sentence: &str) -> String {
+    with_code(sentence, |it| format!("<code>{}</code>", escaped(it)), escaped)
 }
 
 /// Escapes text for HTML.

@@ -66,7 +66,7 @@ pub fn lasting(words: String) -> &'static str {
 }
 
 /// Whether a character would move the cursor, change the writing direction or be invisible.
-fn is_hidden(letter: char) -> bool {
+pub fn is_hidden(letter: char) -> bool {
     letter.is_control()
         || matches!(letter, '\u{200b}'..='\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}' | '\u{feff}')
 }
@@ -85,6 +85,18 @@ pub fn harmless(text: &str) -> Cow<'_, str> {
         if is_hidden(letter) { letter.escape_default().to_string() } else { letter.to_string() }
     });
     escaped.collect()
+}
+
+/// Renders a sentence whose parts between backticks are code. A backtick without a partner is text.
+pub fn with_code(sentence: &str, code: fn(&str) -> String, text: fn(&str) -> String) -> String {
+    let (mut rendered, mut rest) = (String::new(), sentence);
+    while let Some((before, after)) = rest.split_once('`')
+        && let Some((inside, after)) = after.split_once('`')
+    {
+        rendered.extend([text(before), code(inside)]);
+        rest = after;
+    }
+    rendered + &text(rest)
 }
 
 /// A text of at most `letters` characters; if it was longer, it ends with `…`.

@@ -45,11 +45,6 @@ impl LogEntry {
         }
     }
 
-    /// Its content without its epoch.
-    pub(super) fn value(&self) -> &str {
-        self.text.split(BEFORE_EPOCH).next().unwrap_or_default()
-    }
-
     pub(super) fn is_compacted(&self) -> bool {
         self.text == COMPACTED
     }

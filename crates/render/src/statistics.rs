@@ -1,7 +1,7 @@
 //! An HTML page for statistics of an engine, with bars and tables.
 
 use crate::{document, escaped};
-use highwater_base::page::{framed, with_code};
+use highwater_base::page::{framed, prose};
 
 /// A page that is filled section by section.
 #[derive(Clone, Debug)]
@@ -111,7 +111,7 @@ pub fn table(head: &[String], rows: &[Vec<Cell>]) -> String {
         head.iter().map(|name| format!("<th scope=\"col\">{}</th>", escaped(name))).collect();
     let cell = |Cell { words, page, is_bad, has_code }: &Cell| {
         let bad = if *is_bad { " class=\"bad\"" } else { "" };
-        let words = if *has_code { with_code(words) } else { escaped(words) };
+        let words = if *has_code { prose(words) } else { escaped(words) };
         match page {
             Some(page) => format!("<td{bad}><a href=\"{}\">{words}</a></td>", escaped(page)),
             None => format!("<td{bad}>{words}</td>"),

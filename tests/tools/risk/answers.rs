@@ -201,7 +201,7 @@ fn names_of_racks_stay_text() {
         folder.run("risk topics.txt --racks 1=<b>\u{7},2=<b>\u{7},3=c,4=d --html page.html", 0);
     assert!(text.contains("rack <b>\\u{7} (1,2) loses power"), "{text}");
     let page = folder.read("page.html");
-    let (_, page) = page.split_once("</header>").unwrap();
+    let page = page.replacen("<b>Highwater</b>", "", 1);
     assert!(page.contains("rack &lt;b&gt;") && !page.contains("<b>"));
     assert!(page.contains("Not modelled: the loss of the controllers' quorum"));
 }

@@ -2,7 +2,7 @@
 
 use crate::model::Model;
 use crate::panel::{Actor, Legend, Look, Panel};
-use crate::vocabulary::BEFORE_EPOCH;
+use crate::vocabulary::value_of_entry;
 
 /// A fact about a state. A set in a table has several fields of one name.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -62,6 +62,6 @@ fn of_actor(actor: &Actor, legend: &Legend) -> Vec<Field> {
     let values = values.map(|(name, value)| (named(name).into(), Content::Value(value)));
     let own = roles.chain(values);
     let own = own.map(|(name, content)| Field { name: format!("{} {name}", actor.name), content });
-    let log = entries.iter().filter_map(|it| it.text.split(BEFORE_EPOCH).next()).map(Into::into);
+    let log = entries.iter().map(|it| value_of_entry(&it.text).into());
     own.chain([Field { name: actor.name.clone(), content: Content::Log(log.collect()) }]).collect()
 }

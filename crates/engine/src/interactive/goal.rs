@@ -1,7 +1,7 @@
 //! A goal of the user: conditions on the [fields](Field) of a state.
 
 use super::fields::{Content, Field};
-use highwater_base::text::nearest;
+use highwater_base::text::{is_hidden, nearest};
 use std::cmp::Ordering::{self, Equal, Greater, Less};
 use std::collections::BTreeSet;
 
@@ -221,16 +221,10 @@ fn number(text: &str) -> Option<i128> {
 
 fn is_plain(text: &str) -> bool {
     let is_keyword = [NOT, HAS].iter().any(|it| it.eq_ignore_ascii_case(text));
-    !text.is_empty() && !is_keyword && text.chars().all(|it| !ends_word(it) && !is_unseen(it))
+    !text.is_empty() && !is_keyword && text.chars().all(|it| !ends_word(it) && !is_hidden(it))
 }
 
-/// Pages replace such characters, so a goal must escape them.
-fn is_unseen(letter: char) -> bool {
-    letter.is_control()
-        || matches!(letter, '\u{200e}' | '\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}')
-}
-
-/// A text as one token.
+/// A text as one token. Pages replace hidden characters, so it escapes them.
 fn word(text: &str) -> String {
     if is_plain(text) {
         return text.into();
@@ -238,7 +232,7 @@ fn word(text: &str) -> String {
     let quoted = serde_json::Value::from(text).to_string();
     quoted
         .chars()
-        .map(|it| if is_unseen(it) { format!("\\u{:04x}", u32::from(it)) } else { it.into() })
+        .map(|it| if is_hidden(it) { format!("\\u{:04x}", u32::from(it)) } else { it.into() })
         .collect()
 }
 

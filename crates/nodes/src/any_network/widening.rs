@@ -7,7 +7,7 @@ use super::budget::Budget;
 use super::checker::Checker;
 use super::guided::Guided;
 use super::ids::LabelId;
-use super::rungs::has_memory;
+use super::rungs::{Measurements, has_memory};
 use super::space::Space;
 use super::stop::{Counts, Stop};
 use super::subject::ErasedModel;
@@ -81,8 +81,10 @@ pub(super) fn retrace(
     budget: &Budget,
     task: &Task<'_>,
 ) -> Result<(), Stop> {
+    let measurements = Measurements::default();
     let proceed = |Counts { work, effort, .. }| {
-        let may_go_on = effort < RETRACING_EFFORT && (task.proceed)() && has_memory(task, work);
+        let lacks_memory = measurements.begin_if_due() && !has_memory(task, work);
+        let may_go_on = effort < RETRACING_EFFORT && (task.proceed)() && !lacks_memory;
         if may_go_on { Ok(()) } else { Err(Stop::Limit("a limit of retracing")) }
     };
     proceed(Counts::default())?;

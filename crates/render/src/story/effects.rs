@@ -22,7 +22,6 @@ pub(super) struct Effect<'p> {
 }
 
 /// Offsets count from 1, and the members of a group are actors.
-#[derive(Clone)]
 pub(super) enum Kind<'p> {
     /// Facts about the whole system have new values: names and values.
     Facts(Vec<(String, String)>),
@@ -234,8 +233,9 @@ impl<'p, 's> Effects<'p, 's> {
             self.add(LOSS, actor, moved);
         } else if to > start && self.after.committed.is_none() {
             let entries = self.picture.entries_in(new.log, &(start + 1..to + 1));
-            let commits = Kind::Commits { entries: entries.clone(), group: new.group.clone() };
-            self.add(DECISION, actor, if entries.is_empty() { moved } else { commits });
+            let group = new.group.clone();
+            let kind = if entries.is_empty() { moved } else { Kind::Commits { entries, group } };
+            self.add(DECISION, actor, kind);
         } else if to > from && self.after.committed.is_none() {
             self.add(ASIDE, actor, moved);
         }

@@ -7,7 +7,7 @@ use crate::{LogEntry, Picture, Step};
 use highwater_base::debug_text::{self, syntax::Layout};
 use highwater_base::text::cut;
 use highwater_engine::panel::EventKind;
-use highwater_engine::vocabulary::NO_VALUE;
+use highwater_engine::vocabulary::{NO_VALUE, value_of_entry};
 
 /// Number of entries that an effect names.
 const ENTRIES_MAX: usize = 3;
@@ -194,7 +194,7 @@ fn head_of(message: &str) -> String {
 fn values_of(entries: &[&LogEntry]) -> String {
     let mut entries = entries.to_vec();
     entries.dedup_by(|one, other| one.is_compacted() && other.is_compacted());
-    let value = |entry: &LogEntry| match entry.value() {
+    let value = |entry: &LogEntry| match value_of_entry(&entry.text) {
         _ if entry.is_compacted() => "a snapshot".into(),
         NO_VALUE | "" => "a blank entry".into(),
         value => cut(value, VALUE_MAX),

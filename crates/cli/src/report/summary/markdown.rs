@@ -1,7 +1,8 @@
 //! A summary as Markdown, without its verdict.
 
-use super::{Summary, remedy_as, with_code};
+use super::{Summary, remedy_as};
 use crate::report::markdown::{code, escaped};
+use highwater_base::text::with_code;
 
 impl Summary {
     pub(in crate::report) fn markdown(&self) -> String {

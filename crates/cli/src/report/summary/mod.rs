@@ -12,6 +12,7 @@ pub(crate) use findings::FindingRow;
 pub(crate) use searches::is_fault_parameter;
 pub(super) use text::ROOM;
 
+use highwater_base::text::with_code;
 use highwater_engine::result::{Cause, CheckResult, Gap, Verdict};
 
 pub(crate) struct Summary {
@@ -111,12 +112,6 @@ pub(super) fn reason_of(result: &CheckResult) -> Option<String> {
     let gap = result.why_undecided().into_iter().next()?;
     let label = if gap.cause == Cause::NotTested { "not tested: " } else { "" };
     Some(format!("{label}{}", gap.briefly()))
-}
-
-/// Renders a sentence whose parts in backticks are code.
-fn with_code(sentence: &str, code: fn(&str) -> String, text: fn(&str) -> String) -> String {
-    let part = |(index, part)| if index % 2 == 1 { code(part) } else { text(part) };
-    sentence.split('`').enumerate().map(part).collect()
 }
 
 /// Renders a remedy. One without backticks is all code.

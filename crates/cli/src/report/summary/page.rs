@@ -86,7 +86,7 @@ fn text(words: &str) -> String {
 }
 
 fn prose(words: &str) -> String {
-    page::with_code(&harmless(words))
+    page::prose(&harmless(words))
 }
 
 fn code(words: &str) -> String {
