@@ -73,7 +73,7 @@ pub(crate) struct Replay {
     #[arg(long)]
     trace: bool,
 
-    /// Write a page that shows the run step by step, as in page.html; a name without an extension is a folder
+    /// Write a page that shows the run step by step; for several FILEs, or a name without an extension, into this folder
     #[arg(long, value_name = "OUT")]
     html: Option<PathBuf>,
 
