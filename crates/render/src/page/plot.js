@@ -23,6 +23,8 @@ function drawStall({ actors, steps, violations: [violation] }) {
   const { plot, summary } = steps[violation?.step] ?? {};
   byId('stall').hidden = !plot;
   byId('stall-summary').hidden = !plot;
+  // Across the whole head, the settings leave more room for a plot.
+  document.querySelector(plot ? '.head' : '.what').append(byId('facts'));
   if (!plot) return;
   const start = violation.operation === 0 ? 'From its start' : `After step ${violation.operation}`;
   fill('stall-summary', withNames({ actors }, `${start}, ${summary}`));
