@@ -251,18 +251,17 @@ fn a_saved_run_keeps_its_revision_of_the_protocol() {
     );
     let mut json: serde_json::Value = std::fs::read_to_string(file).unwrap().parse().unwrap();
     json.as_object_mut().unwrap().remove("without").unwrap();
-    let is_violated = |json: &serde_json::Value, options: &str| {
+    // The file expects a violation, so a plain replay without one ends with 1.
+    let is_violated = |json: &serde_json::Value, options: &str, code: i32| {
         folder.write("run.json", json.to_string());
         let replay = folder.command(&format!("replay run.json {options}")).assert();
-        assert!(matches!(replay.get_output().status.code(), Some(0 | 1)), "{}", replay.errors());
-        replay.text().contains("VIOLATED")
+        replay.code(code).text().contains("VIOLATED")
     };
-    assert!(!is_violated(&json, ""));
+    assert!(!is_violated(&json, "", 1));
     json["parameters"].as_object_mut().unwrap().remove("revision").unwrap();
-    assert!(is_violated(&json, ""));
-    assert!(
-        !is_violated(&json, "--with keep-busy-followers") && !is_violated(&json, "--regression")
-    );
+    assert!(is_violated(&json, "", 0));
+    assert!(!is_violated(&json, "--with keep-busy-followers", 0));
+    assert!(!is_violated(&json, "--regression", 0));
     json["parameters"] = serde_json::json!({"stress": "load"});
-    assert!(!is_violated(&json, ""), "a handwritten file gets the defaults");
+    assert!(!is_violated(&json, "", 1), "a handwritten file gets the defaults");
 }

@@ -46,7 +46,10 @@ fn the_example_system_loses_the_same_record() {
     let output = play_log(&out, LAST_LEADER, &["--html", "page.html"], &[]);
     expect(&output, 1, "VIOLATED: the record v1 was acknowledged by 1 and 2, and is gone");
     let page = std::fs::read_to_string(out.path().join("page.html")).unwrap();
-    assert!(page.contains("<td>leader 2<br>1 is down<br>") || page.contains("leader 2"), "{page}");
+    // The model and the system after the kill. Only the model tells who is eligible.
+    for cell in ["ISR 2<br>eligible 1<br>1 is down<br>", "ISR 2<br>1 is down<br>"] {
+        assert!(page.contains(&format!("<td>leader 2<br>{cell}")), "{page}");
+    }
     let run = out.path().join("findings/kraft-kip-966-recovery-last-leader-1");
     // The recorded history alone gives the same verdict.
     let history = run.join("history.jsonl");

@@ -73,7 +73,9 @@ fn inputs_without_a_configuration_use_the_given_one() {
     for input in files(folder.path("inputs")) {
         corpus("to-scenario --out out").arg(input).assert().code(0);
     }
-    for file in files(folder.path("out")) {
+    let scenarios = files(folder.path("out"));
+    assert_ne!(scenarios.len(), 0);
+    for file in scenarios {
         let file = ScenarioFile::read(&KipModel::of(Preset::Kip101), &file).unwrap();
         let settings = file.scenario.model.settings;
         assert_eq!((settings.replicas, settings.max_leader_epoch), (2, 2));

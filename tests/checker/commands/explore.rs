@@ -38,7 +38,8 @@ fn short_fingerprints_are_undecided() {
     highwater(folder.path(), &arguments).assert().code(3).stdout(contains(undecided));
     // It comes once, at a tenth of those states.
     for (limit, said) in [("50000", ""), ("300000", warning)] {
-        highwater(folder.path(), &arguments).args(["--max-states", limit]).assert().stderr(said);
+        let ended = highwater(folder.path(), &arguments).args(["--max-states", limit]).assert();
+        ended.code(3).stderr(said);
     }
 }
 

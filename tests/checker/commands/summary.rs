@@ -214,7 +214,7 @@ fn merged_nights_have_all_counts_and_all_gaps() {
             serde_json::from_str(&folder.read(&format!("{shard}/summary.json"))).unwrap();
         tested += json["coverage"][0]["claims"]["responsive"].as_u64().unwrap();
     }
-    let text = folder.command("report nightly 1/summary.json 2/summary.json").assert().words();
+    let text = folder.run("report nightly 1/summary.json 2/summary.json", 0).words();
     let head = text.split("<details>").next().unwrap();
     assert!(head.contains(&format!("responsive in {tested}")), "{head}");
     assert!(head.contains("--faults +drop,") && !head.contains("crashes, power losses"), "{head}");

@@ -87,7 +87,7 @@ fn only_requests_with_the_key_are_answered() {
 
     let (status, text) = get(&page, &[&known]);
     assert_eq!(status, 200);
-    assert!(text.contains("<!doctype html>") || text.contains("<!DOCTYPE html>"));
+    assert!(text.contains("<!doctype html>"));
 
     assert_eq!(get(page.trim_end_matches('/'), &[&known]), nothing(307));
 

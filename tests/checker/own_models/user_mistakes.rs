@@ -39,7 +39,7 @@ pub(crate) fn expect_with(
 fn a_sound_model_is_clean_and_reports_its_audit() {
     let printed =
         expect("explore --at 1100", 0, &["state identity: every state\n", "exhausted: clean"]);
-    assert!(!printed.contains("overflow") && !printed.contains("in_bounds"), "{printed}");
+    assert!(!printed.contains("overflow") && !printed.contains("never end"), "{printed}");
     expect("explore --at 300 --width 20", 0, &["133182 states visited", " from every depth\n"]);
     expect("live --at 1100", 0, &["kept: ends-without-a-flag", "1102 states"]);
 }

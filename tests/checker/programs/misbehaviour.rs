@@ -99,9 +99,12 @@ fn a_limit_ends_the_program_and_saves_the_run() {
 
 #[test]
 fn no_descendant_outlives_an_interrupt_or_a_kill() {
-    for (signal, flaw, sign) in
-        [("INT", "", "started"), ("INT", "hangs", "hanging"), ("KILL", "hangs", "hanging")]
-    {
+    for (signal, flaw, sign, codes) in [
+        // So early, Highwater may not listen for signals yet.
+        ("INT", "", "started", &[None, Some(130)][..]),
+        ("INT", "hangs", "hanging", &[Some(130)][..]),
+        ("KILL", "hangs", "hanging", &[None][..]),
+    ] {
         let folder = Folder::new();
         let mut process = Command::new(executable())
             .args(["search", "--for", "15m", "--threads", "2", "--program"])
@@ -118,7 +121,8 @@ fn no_descendant_outlives_an_interrupt_or_a_kill() {
             limited("sh").args(["-c", &kill]).assert().success();
             process.try_wait().unwrap().is_some()
         });
-        assert!(matches!(process.wait().unwrap().code(), None | Some(130)), "{signal} {flaw}");
+        let code = process.wait().unwrap().code();
+        assert!(codes.contains(&code), "{signal} {flaw}: {code:?}");
         assert_nothing_is_left(&folder);
     }
 }

@@ -6,7 +6,7 @@ use predicates::str::contains;
 
 #[test]
 fn each_specification_breaks_at_its_size_except_the_last() {
-    let json = Folder::new().command("ladder --json").assert().json();
+    let json = Folder::new().run("ladder --json", 0).json();
     let rungs = json["rungs"].as_array().unwrap().iter().map(|rung| {
         let size =
             ["replicas", "records", "max_leader_epoch"].map(|name| rung["size"][name].as_u64());

@@ -109,6 +109,7 @@ fn each_loss_replays_and_each_remedy_is_clean() {
         [HEALTHY, DEGRADED, "topics.txt --acks 1", "topics.txt --kafka-version 3.4 --stop 3"]
     {
         let report = folder.risk(options, 0);
+        let mut remedied = 0;
         for loss in each(&report["groups"]).flat_map(|group| each(&group["losses"])) {
             let replay =
                 |file: &Value| folder.run(&format!("replay {}", file.as_str().unwrap()), 0);
@@ -118,8 +119,10 @@ fn each_loss_replays_and_each_remedy_is_clean() {
             );
             for remedy in each(&loss["remedies"]).filter(|remedy| !remedy["scenario"].is_null()) {
                 assert!(!replay(&remedy["scenario"]).contains("VIOLATED"), "{remedy}");
+                remedied += 1;
             }
         }
+        assert_ne!(remedied, 0, "{options}");
     }
 }
 

@@ -134,8 +134,7 @@ fn the_example_names_the_conflicting_transactions() {
         "T1: read \"x\" [1], read \"y\" [], of process 1, lines 2 and 4",
         "read-committed is kept (to require only this level, use --isolation read-committed)",
     ] {
-        let either = part.replace("T1", "T0").replace("T2", "T1").replace("T0", "T2");
-        assert!(text.contains(part) || text.contains(&either), "{part}\n{text}");
+        assert!(text.contains(part), "{part}\n{text}");
     }
 }
 
