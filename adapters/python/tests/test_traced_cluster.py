@@ -1,4 +1,4 @@
-"""The commands of docs/guides/one-object.md print what the page shows."""
+"""The commands for one object in docs/reference/traces.md print what the page shows."""
 
 import os
 import re
@@ -13,8 +13,9 @@ PROGRAMS = 'python3() { "$PYTHON" "$@"; }; highwater() { command "${HIGHWATER:-h
 
 @pytest.fixture
 def blocks(examples):
-    page = (examples.parents[1] / "docs/guides/one-object.md").read_text()
-    found = re.findall(r"```\w+\n(.*?)```", page, re.DOTALL)
+    page = (examples.parents[1] / "docs/reference/traces.md").read_text()
+    section = page.split("\n## A cluster in one object\n")[1].split("\n## ")[0]
+    found = re.findall(r"```\w+\n(.*?)```", section, re.DOTALL)
     return dict(zip(["clean", "clean output", "bug", "bug output", "seeds"], found, strict=True))
 
 
