@@ -13,6 +13,7 @@ struct Program {
     name: String,
     typed: String,
     published: String,
+    has_foreign_nodes: bool,
 }
 
 /// The name of this program.
@@ -43,14 +44,20 @@ pub fn is_program() -> bool {
 
 /// Sets the program's name, and how users type it.
 pub fn call_program(name: &str, typed: &str) {
-    call_program_privately(name, typed, typed);
+    let [name, typed, published] = [name, typed, typed].map(str::to_owned);
+    // Only the first call counts.
+    let _ = PROGRAM.set(Program { name, typed, published, has_foreign_nodes: false });
 }
 
-/// The same, with other words for files.
-pub fn call_program_privately(name: &str, typed: &str, published: &str) {
+/// The same for nodes in another process, whose command needs other words in files.
+pub fn call_foreign_program(name: &str, typed: &str, published: &str) {
     let [name, typed, published] = [name, typed, published].map(str::to_owned);
-    // Only the first call counts.
-    let _ = PROGRAM.set(Program { name, typed, published });
+    let _ = PROGRAM.set(Program { name, typed, published, has_foreign_nodes: true });
+}
+
+/// Whether the nodes run in another process.
+pub fn has_foreign_nodes() -> bool {
+    PROGRAM.get().is_some_and(|it| it.has_foreign_nodes)
 }
 
 /// Makes text `'static`. Equal texts share one allocation, which is never freed, so there must be few.

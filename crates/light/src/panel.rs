@@ -2,5 +2,5 @@
 //! fields that `Debug` prints.
 
 pub use highwater_engine::panel::{
-    Actor, EventKind, Legend, Log, LogEntry, Look, Looks, Mark, Panel, Story, Tone, Value,
+    Actor, Epochs, EventKind, Legend, Log, LogEntry, Look, Looks, Mark, Panel, Story, Tone, Value,
 };

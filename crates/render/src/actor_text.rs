@@ -1,6 +1,6 @@
 //! The state of an actor as text.
 
-use crate::{ActorState, LogEntry, Picture};
+use crate::{ActorState, Picture};
 use highwater_base::debug_text;
 use highwater_engine::panel::Look;
 
@@ -41,7 +41,7 @@ impl Picture {
         let end = self.log_end(actor.log);
         let shown = if end > ENTRIES_MAX { ENTRIES_SHOWN } else { end as usize };
         let last = self.backwards(actor.log).take(shown);
-        let mut entries: Vec<_> = last.map(LogEntry::in_words).collect();
+        let mut entries: Vec<_> = last.map(|it| self.entry_in_words(it)).collect();
         entries.reverse();
         let mut words = if end > ENTRIES_MAX {
             format!("[… {}] end {end}", entries.join(" "))

@@ -147,7 +147,10 @@ impl Picture {
         };
         let at = (0..longest).find(differs)?;
         let entries = logs.iter().map(|(name, log)| {
-            format!("{name} has {}", log.get(at).map_or("none".into(), |entry| entry.in_words()))
+            format!(
+                "{name} has {}",
+                log.get(at).map_or("none".into(), |it| self.entry_in_words(it))
+            )
         });
         let entries: Vec<_> = entries.collect();
         // As `shownOffset` does on pages.

@@ -6,6 +6,7 @@ mod actor_text;
 mod annotations;
 mod captions;
 mod deliveries;
+mod epoch_names;
 mod fields;
 mod html;
 mod itf;

@@ -1,7 +1,7 @@
 //! Stores all logs of a run as one tree. Logs share their common prefix, so a log costs only its new entries, and
 //! returning to an earlier log costs nothing.
 
-use highwater_engine::vocabulary::{BEFORE_EPOCH, COMPACTED};
+use highwater_engine::vocabulary::COMPACTED;
 use serde::Serialize;
 
 /// A log, identified by its last entry: 0 is the empty log, and *n* the log that ends with the *n*-th entry of a
@@ -26,25 +26,11 @@ pub struct LogEntry {
     pub offset: u64,
     /// The epoch (or term, or ballot) in which it was written.
     pub epoch: i64,
-    /// The content of the entry, as in `k0=v1`. If the protocol has its own name for the epoch, that follows, as in
-    /// `v1 · term 2`. An entry that a snapshot has replaced is `░`.
+    /// The content of the entry, as in `k0=v1`. An entry that a snapshot has replaced is `░`.
     pub text: String,
 }
 
 impl LogEntry {
-    /// Its content and its epoch, as in `v1@2`.
-    pub(super) fn in_words(&self) -> String {
-        match self
-            .text
-            .rsplit_once(BEFORE_EPOCH)
-            .and_then(|(text, epoch)| Some((text, epoch.split_once(' ')?)))
-        {
-            Some((text, (_, epoch))) => format!("{text}@{epoch}"),
-            None if self.is_compacted() => self.text.clone(),
-            None => format!("{}@{}", self.text, self.epoch),
-        }
-    }
-
     pub(super) fn is_compacted(&self) -> bool {
         self.text == COMPACTED
     }

@@ -2,6 +2,7 @@
 //! written by hand. Tests check the pictures of all regressions against it.
 
 use crate::captions::Captions;
+use crate::epoch_names::EpochNames;
 use crate::remarks::WrongField;
 use crate::story::Story;
 use crate::{Change, LogEntry};
@@ -82,6 +83,9 @@ pub struct Picture {
     pub notices: Vec<NoticePicture>,
     /// All entries of all logs in the run, each with the log to which it was appended.
     pub entries: Vec<LogEntry>,
+    /// Left out unless the protocol has its own words for epochs.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) epochs: Option<EpochNames>,
     /// The kinds of events in the run.
     pub kinds: Vec<EventKind>,
     /// The steps: the initial state, each operation, then the phases after the last operation.

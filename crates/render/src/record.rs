@@ -2,6 +2,7 @@
 //! reports events.
 
 use crate::captions::Captions;
+use crate::epoch_names::EpochNames;
 use crate::logs::Logs;
 use crate::parts::{Event, NoticePicture, PICTURE_FORMAT, Picture, Step, ViolationPicture};
 use crate::state::{ActorState, Change, State};
@@ -19,7 +20,7 @@ use highwater_engine::test_scope::Method;
 use highwater_engine::vocabulary::events::OUTPUT;
 use highwater_types::{Fact, NodeId, PropertyId, Selection};
 use serde_json::value::{RawValue, to_raw_value};
-use std::collections::HashMap;
+use std::collections::{BTreeSet, HashMap};
 
 /// In a longer run, only the short texts of operations are exact, and their JSON stays as in the file. Messages can grow
 /// with the run, so all their full texts together would be quadratic.
@@ -200,6 +201,8 @@ struct Recorder {
     logs: Logs,
     /// For each actor and each entry of its log, the log that ends with this entry.
     ends: Vec<Vec<LogId>>,
+    /// The epochs that actors have been in.
+    epochs: BTreeSet<i64>,
     last: State,
     steps: Vec<Step>,
     kinds: Vec<EventKind>,
@@ -232,6 +235,7 @@ impl Recorder {
         let state = self.snapshot();
         let change = Change::between(&self.last, &state);
         let differences = self.panel.differences();
+        self.epochs.extend(state.actors.iter().filter_map(|it| it.epoch));
         self.last = state;
         let events = self.events(clock);
         if self.notices.revision() != self.noticed_at {
@@ -316,7 +320,7 @@ impl Recorder {
         remarks: Remarks,
     ) -> Picture {
         let model = &file.scenario.model;
-        let Self { panel, mut story, logs, steps, kinds, mut noticed, .. } = self;
+        let Self { panel, mut story, logs, mut epochs, steps, kinds, mut noticed, .. } = self;
         let last = steps.len() - 1;
         noticed.extend(remarks.unjudged.iter().map(|it| (notice_of(it), last, Phase::Recovery)));
         let expected =
@@ -342,8 +346,8 @@ impl Recorder {
             }),
         );
         let mut result = verdict.result();
-        // A run in which nothing has happened is no evidence for what its file expects.
-        if file.expectation == Some(Expectation::Clean)
+        // A run in which nothing has happened is no evidence for a clean verdict.
+        if matches!(file.expectation, None | Some(Expectation::Clean))
             && verdict.operations > 0
             && steps.iter().all(|step| step.refused || step.number <= Some(0))
         {
@@ -364,6 +368,8 @@ impl Recorder {
         });
         // A controller's id lies beyond those of the replicas, but it is the actor after the last of them.
         let last_actor = panel.actors.len().checked_sub(1).filter(|_| model.facts().has_nodes);
+        let entries = logs.into_entries();
+        epochs.extend(entries.iter().filter(|it| !it.is_compacted()).map(|it| it.epoch));
         let picture = Picture {
             format: PICTURE_FORMAT.into(),
             program: published().into(),
@@ -398,7 +404,8 @@ impl Recorder {
             not_checked,
             undecided: names(&|property| verdict.undecided.contains(property), model.properties()),
             notices: noticed.into_iter().map(notice).collect(),
-            entries: logs.into_entries(),
+            entries,
+            epochs: EpochNames::of(panel.epochs, epochs),
             kinds,
             steps,
             stall: story.stall.take(),

@@ -1,7 +1,7 @@
 //! Exports a scenario as a complete Rust test.
 
 use crate::Picture;
-use highwater_base::text::{is_program, program, typed};
+use highwater_base::text::{has_foreign_nodes, is_program, program, typed};
 use highwater_engine::model::Model;
 
 impl Picture {
@@ -11,7 +11,7 @@ impl Picture {
         // strings, where they can be escaped.
         self.scenario = escape_bidi(&self.scenario);
         // Nodes in another language have their own kind of test.
-        if typed().starts_with("highwater --") {
+        if has_foreign_nodes() {
             return self;
         }
         // The default names a type that is private to the user's program, and need not have a default value.

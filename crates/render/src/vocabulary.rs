@@ -27,7 +27,6 @@ fn values() -> Value {
         "beforeState": vocabulary::BEFORE_STATE,
         "compacted": vocabulary::COMPACTED,
         "noValue": vocabulary::NO_VALUE,
-        "beforeEpoch": vocabulary::BEFORE_EPOCH,
         "goal": vocabulary::THE_GOAL,
         "late": remarks::LATE.name,
         "repeated": later_phase::REPEATED.name,

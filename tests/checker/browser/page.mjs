@@ -269,13 +269,13 @@ async function testOddPictures(page, say, name) {
     'messages to their sender': ({ messages }) => messages.forEach((message) => (message.to = message.from)),
     'marks without names': ({ legend }) => (legend.marks = []),
     'long texts': ({ messages, steps }) => [...messages, ...steps].forEach((one) => (one.words = long)),
-    'another word for an epoch': ({ entries }) => entries.forEach((entry) => (entry.text += ` · ballot ${entry.epoch}`)),
+    'another word for an epoch': (picture) => (picture.epochs = { word: 'ballot', names: { 1: '1.2' } }),
   };
   for (const [oddity, change] of Object.entries(oddities)) {
     const picture = await open(page, change);
     const flaws = await page.evaluate(flawsOf, picture);
     if (oddity === 'another word for an epoch') {
-      say((await page.locator('#logs td.entry').first().innerText()).includes('ballot 1'), 'entries have no ballot');
+      say((await page.locator('#logs td.entry').first().innerText()).includes('ballot 1.2'), 'entries have no ballot');
     }
     say(await isInSight(page, '#violation-mark'), `with ${oddity}: the violation is not in sight`);
     await page.keyboard.press('Home');

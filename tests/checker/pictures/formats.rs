@@ -300,7 +300,7 @@ fn json_output_has_the_documented_schema() {
     let schema = schema();
     let mut missing = BTreeSet::new();
     fields_of_schema(&schema, &mut missing);
-    for picture in all().into_iter().chain([unusual()]) {
+    for picture in all().into_iter().chain([unusual(), super::epochs::with_ballots()]) {
         let printed = serde_json::to_value(&picture).unwrap();
         assert_eq!(schema::check(&schema, &printed), Ok(()), "{}", picture.file);
         remove_fields_of(&printed, &mut missing);

@@ -3,7 +3,7 @@
 use crate::line::{Header, Line};
 use crate::traced::Tracer;
 use highwater_engine::model::{Checked, Outcome};
-use highwater_engine::panel::{Actor, LogEntry, Look, Looks, Panel};
+use highwater_engine::panel::{Actor, Epochs, LogEntry, Look, Looks, Panel};
 
 /// Records the changes in a model's pictures.
 #[derive(Clone, Copy, Debug, Default)]
@@ -14,6 +14,12 @@ fn marks<M: Checked>(model: &M) -> [Option<usize>; 2] {
     let marks = model.facts().legend.marks;
     let place = |is_end| marks.iter().position(|mark| mark.is_usually_the_end == is_end);
     [place(false), place(true)]
+}
+
+/// The value of a record in a trace. The line's own `epoch` is only a number, so the protocol's name for it follows.
+fn value_of(LogEntry { epoch, text }: &LogEntry, epochs: Epochs) -> String {
+    let name = epochs.own_name(*epoch);
+    name.map_or_else(|| text.clone(), |name| format!("{text} · {} {name}", epochs.word))
 }
 
 fn number(number: u64) -> u32 {
@@ -143,7 +149,7 @@ impl<'a, M: Checked> Seen<'a, M> {
         let marks = marks(*model);
         actors.resize_with(panel.actors.len(), SeenActor::default);
         for ((actor, name), seen) in panel.actors.iter_mut().zip(*nodes).zip(actors) {
-            seen.look_at(actor, marks, name, &mut lines);
+            seen.look_at(actor, marks, panel.epochs, name, &mut lines);
         }
         let isr = members(panel, nodes);
         if isr != self.isr {
@@ -164,6 +170,7 @@ impl SeenActor {
         &mut self,
         actor: &mut Actor,
         [committed, durable]: [Option<usize>; 2],
+        epochs: Epochs,
         name: &str,
         lines: &mut Vec<Line>,
     ) {
@@ -182,7 +189,7 @@ impl SeenActor {
             offset,
             epoch: epoch(Some(entry.epoch)),
             key: String::new(),
-            value: entry.text.clone(),
+            value: value_of(entry, epochs),
             write: None,
         }));
         self.log.truncate(common);

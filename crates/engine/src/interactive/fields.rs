@@ -2,7 +2,6 @@
 
 use crate::model::Model;
 use crate::panel::{Actor, Legend, Look, Panel};
-use crate::vocabulary::value_of_entry;
 
 /// A fact about a state. A set in a table has several fields of one name.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -62,6 +61,6 @@ fn of_actor(actor: &Actor, legend: &Legend) -> Vec<Field> {
     let values = values.map(|(name, value)| (named(name).into(), Content::Value(value)));
     let own = roles.chain(values);
     let own = own.map(|(name, content)| Field { name: format!("{} {name}", actor.name), content });
-    let log = entries.iter().map(|it| value_of_entry(&it.text).into());
+    let log = entries.iter().map(|it| it.text.clone());
     own.chain([Field { name: actor.name.clone(), content: Content::Log(log.collect()) }]).collect()
 }

@@ -5,7 +5,7 @@
 pub struct LogEntry {
     /// The epoch (or term, or ballot) in which it was written.
     pub epoch: i64,
-    /// The label, such as `k0=v1`. If the protocol has its own name for the epoch, that follows, as in `v1 · term 2`.
+    /// The label, such as `k0=v1`.
     pub text: String,
 }
 

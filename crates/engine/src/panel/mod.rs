@@ -5,6 +5,7 @@
 
 mod actor;
 mod difference;
+mod epochs;
 mod legend;
 mod log;
 mod notices;
@@ -15,6 +16,7 @@ mod table;
 pub use crate::event_kinds;
 pub use actor::{Actor, Look, Looks};
 pub use difference::Difference;
+pub use epochs::Epochs;
 pub use legend::{Legend, Mark};
 pub use log::{Log, LogEntry};
 pub use notices::{Notice, Notices};
@@ -31,6 +33,8 @@ pub struct Panel {
     pub facts: Vec<(&'static str, String)>,
     /// The actors: nodes, clients, a controller.
     pub actors: Vec<Actor>,
+    /// The words for the epochs of actors and entries.
+    pub epochs: Epochs,
     /// Cut links: the indices of the sending and the receiving actor.
     pub cut_links: Vec<(usize, usize)>,
     /// The last committed offset, from 1; `None` if the model has none.

@@ -25,13 +25,6 @@ pub const BEFORE_STATE: &str = ". The state was ";
 pub const COMPACTED: &str = "░";
 /// The text of a log entry without a client's value.
 pub const NO_VALUE: &str = "–";
-/// Separates the text of a log entry from the protocol's own name for its epoch, as in `v1 · term 2`.
-pub const BEFORE_EPOCH: &str = " · ";
-
-/// The text of a log entry without the protocol's name for its epoch.
-pub fn value_of_entry(text: &str) -> &str {
-    text.split_once(BEFORE_EPOCH).map_or(text, |(value, _)| value)
-}
 
 /// The result of a look-ahead that has reached the user's goal, and no violation.
 pub const THE_GOAL: &str = "the goal";

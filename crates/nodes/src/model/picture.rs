@@ -6,11 +6,9 @@ use crate::world::{Simulator, World};
 use crate::{Id, LogView};
 use highwater_base::debug_text::brief;
 use highwater_engine::collections::Set;
-use highwater_engine::panel::{Actor, Legend, LogEntry, Look, Looks, Mark, Panel};
-use highwater_engine::vocabulary::{BEFORE_EPOCH, COMPACTED, NO_VALUE};
-use highwater_invariants::{Entry, LeaderEpoch, NodeId, NodeSet};
-
-const EPOCH: &str = "epoch";
+use highwater_engine::panel::{Actor, Epochs, Legend, LogEntry, Look, Looks, Mark, Panel};
+use highwater_engine::vocabulary::{COMPACTED, NO_VALUE};
+use highwater_invariants::{Entry, NodeId, NodeSet};
 
 pub(crate) const LEGEND: Legend = Legend { group: "ISR", committed: "", marks: &[COMMITTED] };
 
@@ -37,6 +35,8 @@ pub(crate) fn draw(simulator: Simulator<'_>, world: &World, panel: &mut Panel) {
     let logs: Vec<_> = Id::all(setup.nodes).filter_map(log).collect();
     let leader = logs.iter().filter(|log| log.leads).max_by_key(|log| log.epoch);
     let isr = leader.map_or(NodeSet::EMPTY, |leader| leader.isr);
+    panel.epochs =
+        setup.log.map_or_default(|log| Epochs { word: log.epoch, name: log.epoch_in_words });
     panel.cut_links.clear();
     for (host_index, id) in setup.ids().enumerate() {
         panel
@@ -77,22 +77,16 @@ pub(crate) fn draw(simulator: Simulator<'_>, world: &World, panel: &mut Panel) {
 }
 
 fn draw_log(log: &LogView, access: LogAccess, actor: &mut Actor) {
-    let in_words = |epoch: LeaderEpoch| (access.epoch_in_words)(epoch.0.into());
     actor.epoch = Some(log.epoch.0.into());
     actor.group = log.isr.iter().filter(|_| log.leads).map(NodeId::index).collect();
-    actor.cells = vec![(access.epoch, in_words(log.epoch))];
+    actor.cells = vec![(access.epoch, (access.epoch_in_words)(log.epoch.0.into()))];
     if log.claimed > log.committed {
         actor.cells.push(("claims HW", log.claimed.to_string()));
     }
     actor.marks = vec![Some(log.committed.0.into())];
-    let shown = |&entry: &Entry| {
-        let epoch = entry.leader_epoch();
-        let name = in_words(epoch);
-        let mut text = value_in(entry).map_or(NO_VALUE.into(), |value| value.to_string());
-        if access.epoch != EPOCH || name != epoch.to_string() {
-            text.push_str(&format!("{BEFORE_EPOCH}{} {name}", access.epoch));
-        }
-        LogEntry { epoch: epoch.0.into(), text }
+    let shown = |&entry: &Entry| LogEntry {
+        epoch: entry.leader_epoch().0.into(),
+        text: value_in(entry).map_or(NO_VALUE.into(), |value| value.to_string()),
     };
     if log.compacted() == 0 {
         return actor.log.show(&log.entries, None, |entry| entry.content(), shown);

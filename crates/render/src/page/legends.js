@@ -56,7 +56,7 @@ function drawLegends(picture) {
   const sample = (kind, text) => span(`sample ${kind}`, text);
   const hasLogs = picture.entries.length > 0;
   show('logs-legend', [
-    [hasLogs, `an entry of ${picture.epoch_word} 1`, sample('entry epoch-1', shortEpoch(picture, 1))],
+    [hasLogs, `an entry of ${epochWord(picture)} 1`, sample('entry epoch-1', shortEpoch(picture, 1))],
     [
       hasLogs && steps[0].committed !== null,
       'committed up to here',

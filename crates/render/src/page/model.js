@@ -143,7 +143,8 @@ function factChanges({ actors, legend }, before, after, say) {
   return values;
 }
 
-function actorChanges({ actors, legend, epoch_word: word }, before, after, actor, told, say) {
+function actorChanges(picture, before, after, actor, told, say) {
+  const { actors, legend } = picture;
   const [old, now] = [before.actors[actor], after.actors[actor]];
   const about = (weight, words, more) => say(weight, [actor], words, more);
   const turn = (weight, was, is, words, otherwise) => {
@@ -159,7 +160,7 @@ function actorChanges({ actors, legend, epoch_word: word }, before, after, actor
   // If facts about an actor are sentences, they also say whether it leads.
   const isSaid = told.includes(actors[actor]) || (cells.length > 0 && now.cells[0]?.[0] === '');
   if (!isSaid && has(old, 'leads') !== has(now, 'leads')) {
-    const epoch = now.cells.find(([name]) => name === word);
+    const epoch = now.cells.find(([name]) => name === epochWord(picture));
     if (has(old, 'leads')) about(2, ' no longer leads');
     else about(4, epoch ? ` leads in ${epoch.join(' ')}` : ' leads');
   }

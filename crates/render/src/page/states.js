@@ -7,7 +7,6 @@ const VOCABULARY = {};
 const NOBODY = { looks: [], cells: [], marks: [], log: 0 };
 
 function developed(picture) {
-  readEpochs(picture);
   picture.logs = new Logs(picture.entries);
   picture.waits = new Waits();
   for (const violation of picture.violations) {
@@ -98,23 +97,13 @@ const has = (actor, look) => actor.looks.includes(look);
 /** The indices of the actors that have a look, such as `leads`, after a step. */
 const thoseWho = ({ actors }, look) => [...actors.keys()].filter((place) => has(actors[place], look));
 
-/** Takes the protocol's own names of epochs from the ends of entries, as in `v1 · term 2`. */
-function readEpochs(picture) {
-  Object.assign(picture, { epoch_word: 'epoch', epochNames: new Map() });
-  const pattern = new RegExp(`^(.*)${VOCABULARY.beforeEpoch}(\\S+) (.*)$`);
-  picture.entries = picture.entries.map((entry) => {
-    const [, text, word, name] = pattern.exec(entry.text) ?? [];
-    if (text === undefined) return entry;
-    picture.epoch_word = word;
-    picture.epochNames.set(entry.epoch, name);
-    return { ...entry, text };
-  });
-}
+/** The protocol's word for an epoch, such as `term`. */
+const epochWord = ({ epochs }) => epochs?.word ?? 'epoch';
 
-const longEpoch = (picture, epoch) => `${picture.epoch_word} ${picture.epochNames.get(epoch) ?? epoch}`;
+const longEpoch = (picture, epoch) => `${epochWord(picture)} ${picture.epochs?.names[epoch] ?? epoch}`;
 
 /** An epoch in little room. Other words are written out, because `v1` is a value, not a view. */
-const shortEpoch = (picture, epoch) => (picture.epochNames.size === 0 ? `e${epoch}` : longEpoch(picture, epoch));
+const shortEpoch = (picture, epoch) => (picture.epochs ? longEpoch(picture, epoch) : `e${epoch}`);
 
 /**
  * Restores the omitted fields of events. Models can report anything, and other scripts rely on two rules: an event's

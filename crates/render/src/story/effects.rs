@@ -34,12 +34,12 @@ pub(super) enum Kind<'p> {
     Starts,
     /// It leads, for the first time or in another epoch.
     Leads {
-        epoch: Option<Epoch>,
+        epoch: Option<i64>,
         group: Vec<usize>,
     },
     StepsDown,
     /// It learns of another epoch, in which it does not lead.
-    Follows(Epoch),
+    Follows(i64),
     /// A leader changes its own group.
     Regroups {
         from: Vec<usize>,
@@ -71,9 +71,6 @@ pub(super) enum Kind<'p> {
     /// A late message arrives, among the many of a tick.
     Arrival(Delivery),
 }
-
-/// An epoch as its protocol calls it: the name, such as `term`, and the value.
-pub(super) type Epoch = (String, String);
 
 impl Effect<'_> {
     /// The offsets that it concerns.
@@ -176,7 +173,7 @@ impl<'p, 's> Effects<'p, 's> {
         match self.has(actor, Look::Leads) {
             _ if new.looks.has(Look::Down) => {}
             [has_led, true] if !has_led || has_new_epoch => {
-                let leads = Kind::Leads { epoch: epoch_of(new), group: new.group.clone() };
+                let leads = Kind::Leads { epoch: new.epoch, group: new.group.clone() };
                 self.add(DECISION, actor, leads);
             }
             [_, true] if old.group != new.group => {
@@ -185,7 +182,7 @@ impl<'p, 's> Effects<'p, 's> {
                 self.add(weight, actor, Kind::Regroups { from, to });
             }
             [true, false] => self.add(CHANGE, actor, Kind::StepsDown),
-            _ if has_new_epoch && let Some(epoch) = epoch_of(new) => {
+            _ if has_new_epoch && let Some(epoch) = new.epoch => {
                 self.add(ASIDE, actor, Kind::Follows(epoch));
             }
             _ => {}
@@ -290,13 +287,6 @@ impl<'p, 's> Effects<'p, 's> {
             self.add(weight, event.actor, Kind::Event(event));
         }
     }
-}
-
-/// The first named cell of an actor with an epoch has the protocol's words for that.
-fn epoch_of(actor: &ActorState) -> Option<Epoch> {
-    let epoch = actor.epoch?;
-    let named = actor.cells.iter().find(|(name, _)| !name.is_empty()).cloned();
-    Some(named.unwrap_or_else(|| ("epoch".into(), epoch.to_string())))
 }
 
 impl Picture {

@@ -7,7 +7,7 @@ use crate::{LogEntry, Picture, Step};
 use highwater_base::debug_text::{self, syntax::Layout};
 use highwater_base::text::cut;
 use highwater_engine::panel::EventKind;
-use highwater_engine::vocabulary::{NO_VALUE, value_of_entry};
+use highwater_engine::vocabulary::NO_VALUE;
 
 /// Number of entries that an effect names.
 const ENTRIES_MAX: usize = 3;
@@ -23,6 +23,10 @@ impl Picture {
     pub(super) fn effect_in_words(&self, effect: &Effect<'_>) -> String {
         let who = self.names_of(&effect.actors);
         let group_name = self.legend.group;
+        let epoch_in_words = |epoch| {
+            let (word, name) = self.epoch_in_words(epoch);
+            format!("{word} {name}")
+        };
         let with = |group: &[usize]| match group {
             [] => String::new(),
             group => format!(" with the {group_name} {}", self.names_of(group)),
@@ -39,11 +43,11 @@ impl Picture {
             Kind::Stops => format!("{who} is down"),
             Kind::Starts => format!("{who} is up again"),
             Kind::Leads { epoch, group } => {
-                let epoch = epoch.as_ref().map_or_default(|(name, it)| format!(" in {name} {it}"));
+                let epoch = epoch.map_or_default(|it| format!(" in {}", epoch_in_words(it)));
                 format!("{who} leads{epoch}{}", with(group))
             }
             Kind::StepsDown => format!("{who} no longer leads"),
-            Kind::Follows((name, epoch)) => format!("{who} moves to {name} {epoch}"),
+            Kind::Follows(epoch) => format!("{who} moves to {}", epoch_in_words(*epoch)),
             Kind::Regroups { from, to } => {
                 let verb = match [(from, to), (to, from)]
                     .map(|(a, b)| a.iter().all(|it| b.contains(it)))
@@ -194,7 +198,7 @@ fn head_of(message: &str) -> String {
 fn values_of(entries: &[&LogEntry]) -> String {
     let mut entries = entries.to_vec();
     entries.dedup_by(|one, other| one.is_compacted() && other.is_compacted());
-    let value = |entry: &LogEntry| match value_of_entry(&entry.text) {
+    let value = |entry: &LogEntry| match entry.text.as_str() {
         _ if entry.is_compacted() => "a snapshot".into(),
         NO_VALUE | "" => "a blank entry".into(),
         value => cut(value, VALUE_MAX),
