@@ -186,6 +186,16 @@ fn a_step_is_done_or_there_is_no_verdict() {
 }
 
 #[test]
+fn generated_runs_with_an_impossible_fault_are_undecided() {
+    let folder = TempDir::new().unwrap();
+    let mock =
+        json!({"steps": ["write", "read", "kill", "start", "lose-power"], "cannot": "lose-power"});
+    let (told, exit) = play(&folder, &["--runs", "12", "--html", "page.html"], &mock);
+    assert_eq!((exit, &told["verdict"]), (3, &json!("undecided")), "{told:#}");
+    assert!(read(&folder, "page.html").contains("could not be done: it is a mock"));
+}
+
+#[test]
 fn a_difference_before_the_first_fault_is_no_protection() {
     let mock = json!({"harm": "everything", "leaderless": "write"});
     let (played, exit, _) = play_after_write(&[crash(3, false)], &[], &mock);

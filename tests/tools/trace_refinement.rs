@@ -101,6 +101,22 @@ fn models_offer_the_values_of_a_trace() {
     against(&folder, "isr", 0).stdout(contains("allows this trace"));
 }
 
+#[test]
+fn the_printed_verdict_is_that_of_the_exit_code() {
+    let folder = traced(&regression("kip-279-strong-isr.json"));
+    let verdict = |options: &str, code| {
+        against(&folder, &format!("kip:320 --except strong-isr --json {options}"), code).json()
+            ["verdict"]
+            .clone()
+    };
+    assert_eq!(verdict("--html page.html", 1), "violated");
+    assert!(folder.read("page.html").contains("kip:320 does not allow line 20"));
+    assert_eq!(verdict("--max-states 2", 3), "undecided");
+    // Every model allows a trace without events.
+    folder.write("trace.jsonl", folder.read("trace.jsonl").lines().next().unwrap());
+    assert_eq!(verdict("", 3), "undecided");
+}
+
 /// The first line names the disabled rules. With all rules enabled, the model stops at the first forbidden line.
 #[test]
 fn disabled_rules_of_a_trace_matter() {

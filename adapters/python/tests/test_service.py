@@ -310,3 +310,17 @@ def test_a_program_can_ask_for_a_warm_start(highwater: Run, tmp_path: Path) -> N
     (tmp_path / "nodes.py").write_text(nodes.replace("self.broadcast", fails))
     text = highwater(1, "search --sequences 30 --faults none --shrink-for 0s", "nodes.py")
     assert "warm start: no faults until a write succeeds" in text, text
+
+
+def test_a_storm_in_a_warm_start_is_a_violation(highwater: Run, tmp_path: Path) -> None:
+    storm = """
+from highwater import *
+class Echo(Node):
+    def start(self, disk): pass
+    def write(self, value): self.broadcast("copy")
+    def on_copy(self, sender): self.broadcast("copy")
+serve(Echo, "it", claims=["without-reads", "clients"], warm_start=True)
+"""
+    (tmp_path / "nodes.py").write_text(storm)
+    command = "search --sequences 2 --faults none --ops 1..3 --shrink-for 0s"
+    assert "message-storm" in highwater(1, command, "nodes.py")

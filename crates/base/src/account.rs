@@ -1,7 +1,7 @@
-//! Counts what became of acknowledged records, and gives the verdict on files of real systems.
+//! Counts what became of acknowledged records in a real system.
 
 use crate::text::printable;
-use crate::verdict::{CLEAN, UNDECIDED, VIOLATED};
+use crate::verdict::UNDECIDED;
 use serde_json::{Value, json};
 
 /// Maximum number of records that an account names.
@@ -123,35 +123,6 @@ impl Account {
         self.lost += other.lost;
         self.names.extend(other.names.iter().take(NAMES_MAX - self.names.len()).cloned());
         other.reasons.iter().for_each(|(reason, records)| self.skip(reason, *records));
-    }
-}
-
-/// What a check of a real system has shown. Every verdict of `validate` and `play` comes from here.
-#[doc(hidden)]
-#[derive(Clone, Copy, Debug)]
-pub struct Evidence {
-    /// Whether a requirement is violated.
-    pub is_violated: bool,
-    /// Whether something is missing that could show a violation, such as a replica, a last read, or time to search.
-    pub is_incomplete: bool,
-    /// Number of times that users' acknowledged data was seen again. A system's own records do not count.
-    pub seen: usize,
-}
-
-impl Evidence {
-    /// Whether nothing is wrong, nothing is missing, and something could have been wrong.
-    pub const fn is_clean(self) -> bool {
-        !self.is_violated && !self.is_incomplete && self.seen > 0
-    }
-
-    /// `clean`, `violated`, `undecided` if something is missing, or `nothing tested`.
-    pub const fn verdict(self) -> &'static str {
-        match () {
-            () if self.is_clean() => CLEAN,
-            () if self.is_violated => VIOLATED,
-            () if self.is_incomplete => UNDECIDED,
-            () => "nothing tested",
-        }
     }
 }
 

@@ -359,6 +359,9 @@ fn test_liveness(registered: &AnyRegistration, file: &AnyScenario) -> (u64, Outc
             Cause::Unfinished
                 .gap("the cycle can still repeat; `live` decides whether that violates a property"),
         ),
+        None if result.result().tested == 0 => Outcome::Undecided(
+            Cause::NothingTested.gap("no endless run has tested a liveness property"),
+        ),
         None => Outcome::Passed,
     };
     (result.sequences.saturating_sub(1), outcome)

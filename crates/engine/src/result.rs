@@ -1,9 +1,9 @@
-//! The result of a check, and the one function that gives its verdict.
+//! The result of checking a model, and the one function that gives its verdict.
 //!
-//! Every command collects a [`CheckResult`]. Exit codes, texts, JSON and pages only render it.
+//! Every command that checks a model collects a [`CheckResult`]. Exit codes, texts, JSON and pages only render it.
 
 use highwater_base::text::counted;
-use highwater_base::verdict::{CLEAN, NONDETERMINISTIC, UNDECIDED, VIOLATED};
+use highwater_base::verdict::{CLEAN, Evidence, NONDETERMINISTIC, UNDECIDED, VIOLATED};
 use serde::{Deserialize, Serialize};
 use std::fmt;
 
@@ -27,13 +27,18 @@ pub struct CheckResult {
 impl CheckResult {
     /// The verdict. `Clean` needs evidence: something was tested, and no gap decides.
     pub fn verdict(&self) -> Verdict {
+        let evidence = Evidence {
+            is_violated: self.findings > 0,
+            is_incomplete: self.deciding_gaps().next().is_some(),
+            seen: self.tested,
+        };
         if self.is_flawed {
             Verdict::Nondeterministic
-        } else if self.findings > 0 {
+        } else if evidence.is_violated {
             Verdict::Violated
         } else if self.is_interrupted {
             Verdict::Interrupted
-        } else if self.tested > 0 && self.deciding_gaps().next().is_none() {
+        } else if evidence.is_clean() {
             Verdict::Clean
         } else {
             Verdict::Undecided

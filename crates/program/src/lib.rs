@@ -25,7 +25,7 @@ mod variants;
 pub use arguments::lab;
 
 use arguments::{Invocation, Source};
-use highwater_base::text::{call_program_privately, printable};
+use highwater_base::text::{call_foreign_program, printable};
 use highwater_cli::lab::{Exit, Registration};
 use highwater_engine::model::{Model, with_rule};
 use program::Program;
@@ -39,7 +39,7 @@ pub fn main() -> Option<ExitCode> {
 }
 
 fn run(Invocation { source, arguments }: Invocation) -> Result<ExitCode, String> {
-    call_program_privately("highwater", &source.typed(), &source.published());
+    call_foreign_program("highwater", &source.typed(), &source.published());
     night::begin(&arguments);
     let is_built_in = matches!(source, Source::Kafka(_));
     let program = Program::start(source, &arguments)?;
@@ -79,7 +79,7 @@ fn run(Invocation { source, arguments }: Invocation) -> Result<ExitCode, String>
         );
     }
     if let Some(why) = program.exceeded_limit().filter(|_| exit == Exit::Clean.into()) {
-        failure::end(Exit::Undecided, &format!("undecided: a step that was only tried out {why}"));
+        failure::end(Exit::Undecided, &format!("undecided: {why}"));
     }
     Ok(exit)
 }

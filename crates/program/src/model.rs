@@ -73,7 +73,7 @@ pub(crate) fn of(hello: &Hello) -> Result<Nodes<Remote>, String> {
     hosted.keeps_rules = !hello.reports_state && !hello.rereads_config;
     hosted.features = Some(Remote::features);
     hosted.has_few_cases = hello.few_cases;
-    hosted.exceeded_limit = Some(|| program().exceeded_limit().cloned());
+    hosted.doubt = Some(|| program().doubt());
     hosted.counts_from_zero = hello.counts_from_zero;
     hosted.situations = hello.situations.iter().map(|it| (feature(it.0), it.0)).collect();
     hosted.invariants = hello.invariants.iter().map(|it| (it.name.0, it.help.0)).collect();

@@ -46,6 +46,8 @@ pub(crate) struct Program {
     /// The processes of real steps, and those that [rebuild](Program::is_rebuilding) nodes.
     idle: [Idle; 2],
     limit: OnceLock<String>,
+    /// Why a process has failed when it was asked for its notes.
+    failed_notes: OnceLock<String>,
     /// The texts of the failures so far.
     failures: Mutex<BTreeSet<String>>,
     /// The first line that a process has answered after `hello`, and so one that any new process can answer.
@@ -122,6 +124,7 @@ impl Program {
             idle: [idle, Idle::default()],
             requests: Requests::default(),
             limit,
+            failed_notes: OnceLock::new(),
             failures,
             first_request: OnceLock::new(),
             breakdown: OnceLock::new(),
@@ -157,6 +160,15 @@ impl Program {
 
     /// What the processes have noticed about the code, as a line for each heading.
     pub(crate) fn notes(&self) -> Result<Vec<String>, String> {
+        match self.failed_notes.get() {
+            Some(why) => Err(why.clone()),
+            None => {
+                self.ask_for_notes().map_err(|why| self.failed_notes.get_or_init(|| why).clone())
+            }
+        }
+    }
+
+    fn ask_for_notes(&self) -> Result<Vec<String>, String> {
         let mut all = Notes::new();
         for (_, host) in lock(self.idle()).iter_mut().filter(|_| self.hello.notes) {
             host.child.send("{\"op\":\"notes\"}\n");
@@ -190,9 +202,15 @@ impl Program {
         Child::close_all(all.into_iter().map(|(_, host)| host.child));
     }
 
-    /// The limit that a step has exceeded, if one has.
-    pub(crate) fn exceeded_limit(&self) -> Option<&String> {
-        self.limit.get()
+    /// The limit that a step has exceeded, in words, if one has.
+    pub(crate) fn exceeded_limit(&self) -> Option<String> {
+        self.limit.get().map(|why| format!("a step that was only tried out {why}"))
+    }
+
+    /// Why a clean verdict would not hold. A process may retract its answers when it is asked for its notes, so that
+    /// must happen before a verdict is published.
+    pub(crate) fn doubt(&self) -> Option<String> {
+        self.exceeded_limit().or_else(|| self.notes().err())
     }
 
     /// The answer to a step. `print` gets the node's output, even if the node fails.

@@ -95,6 +95,41 @@ fn a_search_without_checks_is_undecided() {
 }
 
 #[test]
+fn only_refused_operations_are_no_evidence() {
+    run("explore --variant hardened --operations restart=1", 3)
+        .stdout(contains("every operation was refused"));
+    let folder = Folder::new();
+    folder.write("refused.json", CLEAN.replace("[]", r#"[{"op": "restart", "node": "node-1"}]"#));
+    folder.run("replay refused.json", 3).stdout(contains("all operations are refused"));
+}
+
+#[test]
+fn shards_can_be_merged_in_two_steps() {
+    let folder = Folder::new();
+    let search = "search --variant hardened --keep-going --sequences 900 --json";
+    for number in 1..=3 {
+        let shard = folder.run(&format!("{search} --shard {number}/3"), 0);
+        folder.write(&format!("{number}.json"), shard.text());
+    }
+    folder.write("both.json", folder.run("report merge 1.json 2.json --json", 3).text());
+    folder.run("report merge both.json 3.json", 0);
+
+    // A shard of a search by time has no number of sequences.
+    let mut timed: Value = serde_json::from_str(&folder.read("2.json")).unwrap();
+    timed["options"]["sequences"] = Value::Null;
+    folder.write("timed.json", timed.to_string());
+    folder.run("report merge timed.json", 3).stdout(contains("sequences before 300 were not run"));
+}
+
+#[test]
+fn a_corpus_of_violations_is_no_bad_input() {
+    let folder = Folder::new();
+    folder.write("storm.json", STORM);
+    folder.run("corpus from-scenario storm.json --out inputs", 0);
+    folder.run("corpus minimize inputs --variant published", 1).stderr(contains("no clean inputs"));
+}
+
+#[test]
 fn shards_with_an_impossible_verdict_are_refused() {
     let folder = Folder::new();
     let text =

@@ -20,6 +20,18 @@ fn shrunk_parameters(options: &str) -> Vec<Value> {
 }
 
 #[test]
+fn a_suggested_command_does_not_repeat_the_seed() {
+    let text = run("search --model isr:fetch --seed 7 --sequences 20", 0).text();
+    assert!(text.contains("\n  highwater explore --any-network --model isr:fetch\n"), "{text}");
+}
+
+#[test]
+fn a_time_limit_for_kafka_histories_is_refused() {
+    run("validate history --model kafka --for 1s history.edn", 2)
+        .stderr(contains("--for does not"));
+}
+
+#[test]
 fn findings_have_the_given_parameters() {
     let five = json!(["node-1", "node-2", "node-3", "node-4", "node-5"]);
     for (options, expected) in [

@@ -169,6 +169,14 @@ fn a_replay_in_which_the_program_fails_is_not_clean() {
 }
 
 #[test]
+fn a_search_whose_last_answer_never_comes_is_not_clean() {
+    let folder = Folder::new();
+    let mut command = folder.command("search --sequences 1 --threads 1 --json");
+    command.env("HIGHWATER_STEP_SECONDS", "3").args(program("instances never hangs-at-notes 1"));
+    assert_eq!(command.assert().code(2).json()["verdict"], "undecided");
+}
+
+#[test]
 fn a_night_whose_last_answer_never_comes_is_not_clean() {
     let folder = Folder::new();
     let mut command = folder.command("nightly --out out --for 9h --sequences 1 --threads 1");

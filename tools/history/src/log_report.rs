@@ -1,7 +1,8 @@
 //! The result of checking logs with producers and consumers.
 
-use highwater_base::account::{Account, Evidence, by_cause};
+use highwater_base::account::{Account, by_cause};
 use highwater_base::text::printable;
+use highwater_base::verdict::Evidence;
 use serde_json::{Value, json};
 
 /// The kinds of errors in a log.

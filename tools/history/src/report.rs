@@ -4,8 +4,9 @@ use crate::object::Model;
 use crate::operation::Operation;
 use crate::values::{plain, shown};
 use crate::verdict::Verdict;
-use highwater_base::account::{Evidence, by_cause};
+use highwater_base::account::by_cause;
 use highwater_base::text::{counted, printable};
+use highwater_base::verdict::Evidence;
 use serde_json::{Value, json};
 
 /// The result for one object.

@@ -2,8 +2,8 @@
 
 use crate::logs::Logs;
 use crate::report::{Course, Played, Verdict};
-use highwater_base::account::Evidence;
 use highwater_base::text::counted;
+use highwater_base::verdict::Evidence;
 use highwater_data_folders::{Filter, Folder, Kind, validate};
 use highwater_history::{Account, ask_logs};
 use highwater_registry::plan::{Action, Plan};

@@ -50,6 +50,12 @@ func (t toolchain) refuseCgo(tags, target string) error {
 		}
 		fmt.Fprintf(os.Stderr, "note: %s is built without cgo\n", usual.ImportPath)
 	}
+	for _, usual := range with {
+		isBuilt := slices.ContainsFunc(without, func(p listedPackage) bool { return p.ImportPath == usual.ImportPath })
+		if !isBuilt && !usual.Standard && len(usual.CgoFiles) > 0 {
+			fmt.Fprintf(os.Stderr, "note: %s needs cgo, and is left out\n", usual.ImportPath)
+		}
+	}
 	return nil
 }
 

@@ -26,8 +26,8 @@ use std::time::{Duration, Instant};
 Visits every state within the bounds and considers every infinite run that is fair. A violated property is shown with a
 run: operations that lead to a cycle, and the cycle, which can repeat forever (marked ∞).
 
-Exit code 0 if all properties hold, 1 if one is violated, 2 for bad input, 3 if one was not tested or a limit
-was reached, 4 if the model is faulty, such as not deterministic, 130 if interrupted.
+Exit code 0 if all properties hold, 1 if one is violated, 2 for bad input, 3 if a limit was reached or too
+little was tested, 4 if the model is faulty, such as not deterministic, 130 if interrupted.
 
 Examples:
   highwater live

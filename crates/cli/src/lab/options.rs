@@ -147,10 +147,6 @@ pub(crate) fn with_model_options(
         .display_order(0)
         .help(format!("Model to check; see `list models` [default: {first}]"));
     let mut command = command.arg(model);
-    // A model may have had a parameter of this name before `explore` had the option.
-    if command.get_name() == "explore" && options.iter().any(|it| it.name == "any-network") {
-        command = command.mut_arg("any_network", |it| it.long("on-any-network"));
-    }
     let taken: Vec<_> =
         command.get_arguments().filter_map(Arg::get_long).map(str::to_owned).collect();
     if lab.models.iter().any(AnyRegistration::has_rules) {

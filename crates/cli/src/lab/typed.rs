@@ -31,8 +31,9 @@ impl Typed {
             let (id, name) = (arg.get_id().as_str(), arg.get_long()?);
             (matches.value_source(id) == Some(ValueSource::CommandLine)).then_some(())?;
             let values: Vec<_> = matches.get_raw(id)?.map(|it| it.to_string_lossy()).collect();
-            let is_parameter =
-                options.iter().any(|it| it.name == name && it.scope != Scope::Offers);
+            let is_parameter = options
+                .iter()
+                .any(|it| it.name == name && matches!(it.scope, Scope::Model | Scope::Drawn));
             Some(TypedOption {
                 name: name.into(),
                 value: arg.get_action().takes_values().then(|| values.join(",")),

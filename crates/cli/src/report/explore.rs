@@ -74,11 +74,6 @@ impl<'e, M: Checked> ExploreReport<'e, M> {
         self.exploration.model.facts().overlooks
     }
 
-    /// Whether an invariant is violated, or no state satisfies a reachability property.
-    pub fn is_violated(&self) -> bool {
-        !self.findings.is_empty() || !self.never_seen().is_empty()
-    }
-
     /// Reachability properties that no state satisfies, after a complete exploration.
     fn never_seen(&self) -> Vec<&'static str> {
         let counts = &self.explored.counts;

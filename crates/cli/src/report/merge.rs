@@ -35,13 +35,17 @@ pub fn merge(
     }
     for (file, shard) in &mut shards {
         // The counts of the whole search may close the other gaps of a shard.
-        let counted = shard.check_result();
+        let (counted, missing) = (shard.check_result(), shard.missing());
         let is_cut_off = shard.why_undecided.iter().any(|stored| {
             stored.cause == Cause::Unfinished
+                && missing.as_ref() != Some(&stored.subject)
                 && counted.gaps.iter().all(|it| it.subject != stored.subject)
         });
-        if is_cut_off || shard.verdict == Verdict::Undecided && counted.verdict() == Verdict::Clean
-        {
+        // The files of earlier releases have no reasons.
+        let is_unexplained = shard.verdict == Verdict::Undecided
+            && shard.why_undecided.is_empty()
+            && counted.verdict() == Verdict::Clean;
+        if is_cut_off || is_unexplained {
             shard
                 .unfinished
                 .push(Cause::Unfinished.gap(format!("a sequence of {file} has no verdict")));

@@ -146,9 +146,12 @@ pub struct CandidateResult {
 }
 
 impl SearchResult {
-    /// Describes requested sequences that are missing; `None` if there are none, or if no number was requested.
+    /// Describes the sequences that are missing. Without a requested number, only those at the start can be known.
     pub fn missing(&self) -> Option<String> {
-        let asked_for = self.options["sequences"].as_u64()?;
+        let Some(asked_for) = self.options["sequences"].as_u64() else {
+            let first = self.ranges.first()?[0];
+            return (first > 0).then(|| format!("the sequences before {first} were not run"));
+        };
         if self.stopped || self.sequences >= asked_for {
             return None;
         }

@@ -91,11 +91,16 @@ impl Symptoms {
     /// A signature for readers: the rules in it, or else itself without the name of `invariant`.
     pub(crate) fn in_words(signature: &str, invariant: &str) -> String {
         match signature.strip_prefix(PREVENTED_BY) {
-            Some(rules) => format!("prevented by {}", rules.replace('+', " and ")),
+            Some(rules) => Self::rules_in_words(rules.split('+')),
             None => {
                 signature.trim_start_matches(&format!("{invariant}-")).replace(AFTER, ", after ")
             }
         }
+    }
+
+    /// The rules that together prevent a bug, for readers.
+    pub(crate) fn rules_in_words<'a>(rules: impl Iterator<Item = &'a str>) -> String {
+        format!("prevented by {}", rules.collect::<Vec<_>>().join(" and "))
     }
 
     /// A text without the characters that separate signatures.

@@ -13,7 +13,8 @@ impl<M: Checked> Explored<M> {
         let premises = self.counts.tested.iter().enumerate();
         let tested =
             premises.filter(|&(index, &times)| times > 0 && self.checked.bits() >> index & 1 == 1);
-        let tested = tested.count() + usize::from(self.checked.contains(NO_PANIC));
+        let tested =
+            tested.count() + usize::from(self.checked.contains(NO_PANIC) && self.distinct() > 0);
         let nothing =
             (tested == 0 && self.extent == Extent::Exhausted).then(|| self.nothing_tested());
         CheckResult {

@@ -173,6 +173,8 @@ pub trait Node: Sized + 'static {
     }
 
     /// Whether the replicas call [`Io::choose`] in this configuration, such as only in that of [`Node::for_proofs`].
+    ///
+    /// It may depend on parameters, but not on rules.
     fn chooses_in(config: &Self::Config) -> bool {
         let _ = config;
         Self::CHOOSES

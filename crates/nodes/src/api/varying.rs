@@ -79,6 +79,7 @@ impl<N: Node> Nodes<N> {
             option
                 .set(Arc::make_mut(&mut model.config), &option.get(&self.declared_config))
                 .ok()?;
+            model.declare_choices();
             Some(model)
         };
         self.changed_options().into_iter().filter_map(with_default).collect()
@@ -130,6 +131,7 @@ impl<N: Node> Varied<N> {
             }
         }
         N::check_config(&drawn.config, drawn.setup.nodes).ok()?;
+        drawn.declare_choices();
         // An option can take the clocks away, which a given fault needs.
         let disobeys = self.has_given_faults && drawn.ignores_option("faults").is_some();
         (!disobeys).then_some(drawn)

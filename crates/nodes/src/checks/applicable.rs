@@ -74,10 +74,14 @@ pub(crate) fn left_out(spec: Spec<'_>) -> Vec<Gap> {
         let how = r#"saved without these checks; a scenario gets them by "further_epochs": true"#;
         Cause::NotChecked.gap("further epochs").because(how)
     });
+    let later = (spec.log.is_some() && !spec.claims.has_latest_checks()).then(|| {
+        let how = r#"saved without these checks; a scenario gets them by "checks_revision": 2"#;
+        Cause::NotChecked.gap("agreement at rest and late effects").because(how)
+    });
     // Only a search draws gray failures, and it names those that are excepted.
     let parts = parts.filter(|(name, _)| !Part::GRAY.map(Part::name).contains(name));
     let parts = parts.filter_map(|(name, why)| Some((name, why?)));
     let excepted =
         whole.chain(parts).map(|(name, why)| Cause::NotApplicable.gap(name).because(why));
-    excepted.chain(controller).chain(further).map(Gap::listed).collect()
+    excepted.chain(controller).chain(further).map(Gap::listed).chain(later).collect()
 }

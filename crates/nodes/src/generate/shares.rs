@@ -4,6 +4,7 @@ use super::scenes::{
     COMEBACKS, Grammar, INCIDENTS, OUTAGES, READS, REELECTIONS, REJOINS, SCENES, STRAGGLERS,
 };
 use crate::Id;
+use crate::interface::step;
 use crate::world::Simulator;
 use highwater_engine::search::SequenceOptions;
 
@@ -73,7 +74,9 @@ impl Shares {
             Some(profile) if STRATEGIES.iter().any(|it| it.0 == profile.name) => only(profile.name),
             Some(_) => only("steps"),
             // Weights describe single steps, and a simulation does not let scenes choose its messages.
-            None if !options.weights.is_empty() || simulator.factories.simulation.is_some() => {
+            None if options.weights.iter().any(|it| it.0 != step::WARM_START)
+                || simulator.factories.simulation.is_some() =>
+            {
                 only("steps")
             }
             None => {

@@ -49,6 +49,12 @@ impl<N: Node> Nodes<N> {
                 );
             }
         }
+        // Such a run has not left out its recovery by choice.
+        if outcome.is_halted()
+            && let Some(goals) = ghost.checks.goals_mut()
+        {
+            goals.is_over = true;
+        }
         outcome
     }
 

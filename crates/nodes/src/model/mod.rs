@@ -228,9 +228,9 @@ impl<N: Node> Model for Nodes<N> {
             *message = MessageName::of_text(self.setup.message_in_words(message));
         }
         match (&step, &self.setup.storage.files) {
-            (Step::UnevenPowerLoss { .. }, Some(([first, second], _))) => {
-                step.in_words().replace("first file", first).replace("second file", second)
-            }
+            (Step::UnevenPowerLoss { node, first, second }, Some(([one, other], _))) => format!(
+                "power loss at {node}: of its unsynced writes, the {one} keeps {first}, and the {other} {second}"
+            ),
             _ => step.in_words(),
         }
     }

@@ -38,6 +38,8 @@ impl<N: Node> Nodes<N> {
             apply(cluster, step, effects)
         };
         let halt = progress::warm_start(self.spec(), &mut (cluster, counted)).err();
+        // The recovery at the end of the run reports a storm.
+        let halt = halt.filter(|&it| it != progress::Halt::Storm);
         let limit = halt.and_then(|it| it.limit(self.spec())).filter(|&it| it != ENOUGH);
         limit.map_or(Outcome::Applied(()), Outcome::Halted)
     }

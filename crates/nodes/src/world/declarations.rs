@@ -50,8 +50,8 @@ pub struct Hosted {
     pub counts_from_zero: bool,
     /// Whether a search should draw few liveness tests of `responsive`, because each takes long.
     pub has_few_cases: bool,
-    /// Returns the limit that a step has exceeded so far, if one has.
-    pub exceeded_limit: Option<fn() -> Option<String>>,
+    /// Returns why a clean verdict would not hold for what the nodes have done so far, if it would not.
+    pub doubt: Option<fn() -> Option<String>>,
 }
 
 pub(crate) type Draw = serde_json::Map<String, serde_json::Value>;

@@ -5,8 +5,8 @@ use super::order::reads;
 use super::transaction::{Step, Transaction, Transactions};
 use crate::report::shortened;
 use crate::values::shown;
-use highwater_base::account::Evidence;
 use highwater_base::text::printable;
+use highwater_base::verdict::Evidence;
 use serde_json::{Value, json};
 
 /// A kind of anomaly, with an example.

@@ -131,8 +131,10 @@ impl Campaign<'_> {
         let mut failures = 0;
         while (self.may_begin)(result.tally.runs) && (self.go_on)() {
             let Some(fitted) = choice.next() else {
-                let is_idle = result.tally.runs == 0 && (self.go_on)();
-                return if is_idle { Err(self.nothing_to_play()) } else { Ok(result) };
+                if result.tally.runs == 0 && (self.go_on)() {
+                    return Err(self.nothing_to_play());
+                }
+                break;
             };
             let number = result.tally.runs + 1;
             let so_far = result.tally.in_short();
@@ -156,6 +158,9 @@ impl Campaign<'_> {
                 result.found = Some(self.shrink(player, &fitter, number, fitted, done.played));
                 break;
             }
+        }
+        if result.found.is_none() && !(self.go_on)() {
+            result.ended.get_or_insert(DriverError::Interrupted);
         }
         Ok(result)
     }

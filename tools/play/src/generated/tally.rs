@@ -95,7 +95,7 @@ impl Tally {
         match played.verdict {
             Verdict::Violated | Verdict::Protected => self.judged += *logs as u64,
             // The system works, but the run had no record to lose.
-            Verdict::Undecided if played.is_served => {}
+            Verdict::Undecided if played.is_served && account.seen == 0 => {}
             Verdict::Undecided => *self.stuck.entry(played.reason.clone()).or_default() += 1,
         }
         self.count_difference(played)

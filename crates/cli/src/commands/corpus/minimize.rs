@@ -75,10 +75,8 @@ impl Minimize {
         if taken.is_empty() {
             let reasons = left_alone.iter().map(|reason| format!("\n  {reason}"));
             let reasons: String = reasons.collect();
-            return Err(Failed::from(format!(
-                "{}: no clean inputs{reasons}",
-                self.folder.display()
-            )));
+            let why = format!("{}: no clean inputs{reasons}", self.folder.display());
+            return Err(Failed(why, if exit == Exit::Clean { Exit::BadInput } else { exit }));
         }
         let minimized = thread_pool(None)?.install(|| minimize(&taken, &*registered.codec));
         let kept = inputs::save_all(registered, &minimized, out)?;

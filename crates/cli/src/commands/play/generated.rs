@@ -8,9 +8,9 @@ use crate::lab::pages::Pages;
 use crate::lab::{Exit, Failed, Lab, interrupt, parse};
 use clap::parser::ValueSource;
 use clap::{ArgMatches, Args};
-use highwater_base::account::Evidence;
-use highwater_base::page::PAGE;
+use highwater_base::page::{PAGE, document, escaped};
 use highwater_base::text::{counted, printable};
+use highwater_base::verdict::Evidence;
 use highwater_engine::run::Scenario;
 use highwater_engine::scenario::ScenarioFile;
 use highwater_play::{Campaign, CampaignResult, Downtime, DriverError, Found, Played};
@@ -179,10 +179,18 @@ impl Play {
             let again = self.again(chosen, folder, Some(&Downtime::of(&found.played.stages)));
             fs::write(folder.join("again.sh"), again).map_err(failed)?;
         }
-        if let (Some(out), Some(found)) = (&self.html, &result.found) {
-            PAGE.write(out, &found.played.to_html("generated runs"))?;
-        }
         let (exit, verdict) = verdict(result);
+        if let Some(out) = &self.html {
+            let title = "generated runs";
+            let of_tally = || {
+                let tally = escaped(&result.tally.to_text());
+                document(title, &format!("<p><strong>{verdict}</strong></p><pre>{tally}</pre>"))
+            };
+            PAGE.write(
+                out,
+                &result.found.as_ref().map_or_else(of_tally, |it| it.played.to_html(title)),
+            )?;
+        }
         let mut json = json!({
             "format": "highwater-play-runs/1",
             "system": result.system,

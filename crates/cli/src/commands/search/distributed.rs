@@ -9,6 +9,7 @@ use crate::lab::workers::connect::share_threads;
 use crate::lab::{Exit, Failed, interrupt};
 use highwater_base::stop;
 use highwater_engine::model::Checked;
+use highwater_engine::result::CheckResult;
 use highwater_engine::search::{Campaign, Ended, Results, Source, Stop};
 use highwater_engine::team::{
     Different, Lost, Workers, hear_all, run_on, who_differs, who_has_changed,
@@ -75,8 +76,10 @@ impl<M: Checked> SearchRun<'_, M> {
                 // Process 0 has saved a run of each violation.
                 self.sighted.remove();
                 eprintln!("done: process 0 prints the result");
-                let verdict = self.result(&results, Vec::new(), partial.started.elapsed()).verdict;
-                return Ok(if results.groups.is_empty() { verdict.into() } else { Exit::Violated });
+                let result = self.result(&results, Vec::new(), partial.started.elapsed());
+                let result =
+                    CheckResult { findings: results.groups.len(), ..result.check_result() };
+                return Ok(result.verdict().into());
             }
             Err(WorkerError::Different(different)) => return Err(different.into()),
             Err(WorkerError::Lost(lost)) => {

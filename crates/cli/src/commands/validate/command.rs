@@ -17,7 +17,7 @@ pub struct Validate {
 enum Input {
     /// Check that the replicas in Kafka brokers' data folders agree on committed records
     #[command(after_help = "\
-Stop each broker, and copy every folder in its log.dirs. Pass these copies, and copies of the controllers' folders.
+Copy every folder in the log.dirs of each broker, best while it is stopped. Pass these copies, and copies of the controllers' folders.
 Folders with the same node.id count as disks of one broker. Nothing in them is changed. docs/reference/data-folders.md explains
 every finding.
 
@@ -33,7 +33,7 @@ Examples:
     /// Check a history of client operations for linearizability
     #[command(after_help = "\
 Exit code 0 if the history is linearizable (with --model kafka: if all logs and consumers are correct), 1 if not, 2 if
-the file is not a history or has operations that the model lacks, 3 if time or memory ran out.
+the file is not a history or has operations that the model lacks, 3 if time or memory ran out, or the history shows too little.
 
 Examples:
   highwater validate history history.edn --model cas-register

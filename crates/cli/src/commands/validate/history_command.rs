@@ -8,7 +8,7 @@ use crate::lab::{Exit, Failed, Pages, interrupt, print, print_json, thread_pool}
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 use clap::{Args, ValueEnum};
 use highwater_base::page::PAGE;
-use highwater_base::verdict::{CLEAN, UNDECIDED, VIOLATED};
+use highwater_base::verdict::UNDECIDED;
 use serde_json::Value;
 use std::path::PathBuf;
 use std::time::Instant;
@@ -102,7 +102,7 @@ pub(in crate::commands::validate) struct History {
     #[arg(long, value_name = "LEVEL", value_parser = isolation())]
     isolation: Option<Isolation>,
 
-    /// Give up after this time, as in 30s or 5m
+    /// Give up after this time, as in 30s or 5m; not for `kafka`
     #[arg(long = "for", value_name = "TIME", value_parser = crate::lab::duration)]
     duration: Option<std::time::Duration>,
 
@@ -132,7 +132,12 @@ fn with(account: Option<Account>, (mut text, mut json, verdict): Printed) -> Pri
 impl History {
     pub(in crate::commands::validate) fn run(&self) -> Result<Exit, Failed> {
         Pages::require_place(self.html.as_deref())?;
-        interrupt::listen()?;
+        // The check of logs is one pass over the file, which cannot end early with a result.
+        if self.model != Objects::Kafka {
+            interrupt::listen()?;
+        } else if self.duration.is_some() {
+            return Err(Failed::from("--for does not apply to --model kafka; leave it out"));
+        }
         if self.isolation.is_some() && self.model != Objects::ListAppend {
             return Err(Failed::from("--isolation is for --model list-append"));
         }
@@ -147,11 +152,9 @@ impl History {
         } else {
             print(&text)?;
         }
-        Ok(match verdict {
-            VIOLATED => Exit::Violated,
-            CLEAN => Exit::Clean,
-            _ if interrupt::is_requested() => Exit::Interrupted,
-            _ => Exit::Undecided,
+        Ok(match super::exit_of(verdict) {
+            Exit::Undecided if interrupt::is_requested() => Exit::Interrupted,
+            exit => exit,
         })
     }
 

@@ -11,7 +11,9 @@ impl<M: Checked> ExploreReport<'_, M> {
         let mut result = self.explored.result();
         result.findings += self.never_seen().len();
         result.is_interrupted = self.was_stopped && self.explored.extent == Extent::Interrupted;
-        result.gaps.extend(self.overlooked().into_iter().chain(self.unseen()));
+        result
+            .gaps
+            .extend([self.overlooked(), self.unseen(), self.all_refused()].into_iter().flatten());
         let if_reduced = |gap: Gap| Gap {
             reason: self.explored.is_reduced.then(|| "or only in orders that --por skips".into()),
             ..gap
@@ -30,6 +32,17 @@ impl<M: Checked> ExploreReport<'_, M> {
             result.gaps.extend(self.exclusions());
         }
         result
+    }
+
+    fn all_refused(&self) -> Option<Gap> {
+        let explored = &self.explored;
+        let is_so = explored.extent == Extent::Exhausted
+            && explored.generated() > explored.distinct()
+            && explored.counts.applied.iter().all(|&times| times == 0);
+        is_so.then(|| {
+            let gap = Cause::NothingTested.gap("every operation was refused");
+            gap.closed_by("allow more with `--operations`")
+        })
     }
 
     fn overlooked(&self) -> Option<Gap> {

@@ -1,5 +1,6 @@
 //! The table of findings with which the page of a violated result opens.
 
+use crate::report::Symptoms;
 use highwater_base::text::{counted, cut, harmless};
 use highwater_engine::vocabulary::PLAIN_VIOLATION;
 use highwater_render::{Cell, Picture, table};
@@ -34,8 +35,7 @@ impl FindingRow {
         };
         let kind = Some(violation.kind.clone()).filter(|it| it != PLAIN_VIOLATION);
         let known_by = picture.remedies.first().map_or(kind.unwrap_or_default(), |remedy| {
-            let rules: Vec<_> = remedy.rules.iter().map(|(name, _)| name.as_str()).collect();
-            format!("prevented by {}", rules.join(" and "))
+            Symptoms::rules_in_words(remedy.rules.iter().map(|(name, _)| name.as_str()))
         });
         Self {
             invariant: violation.invariant.clone(),

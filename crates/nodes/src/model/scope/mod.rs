@@ -39,7 +39,7 @@ pub(super) fn of<N: Node>(model: &Nodes<N>, method: Method) -> TestScope {
     // A part of an invariant is graver than any fault.
     let (excepted, parts): (Vec<_>, Vec<_>) =
         invariants.into_iter().partition(|it| it.cause == Cause::NotApplicable);
-    let gaps = exceeded_limit(spec).into_iter().chain(parts);
+    let gaps = doubt(spec).into_iter().chain(parts);
     let gaps = gaps.chain(ranked.into_iter().map(|(_, gap)| gap)).chain(excepted);
     let is_excluded = |claim: &Claim| {
         is_search && model.fixed.contains(STRESS) && !spec.claims.stress().tests(*claim)
@@ -60,10 +60,9 @@ pub(super) fn of<N: Node>(model: &Nodes<N>, method: Method) -> TestScope {
     }
 }
 
-/// A step of a program may exceed a limit outside of any counted run.
-fn exceeded_limit(spec: Spec<'_>) -> Option<Gap> {
-    let why = spec.declared.exceeded_limit?()?;
-    Some(Cause::Limit.gap(format!("a step that was only tried out {why}")))
+/// A program may fail outside of any counted run.
+fn doubt(spec: Spec<'_>) -> Option<Gap> {
+    Some(Cause::Limit.gap(spec.declared.doubt?()?))
 }
 
 fn left_to_search<N: Node>(model: &Nodes<N>) -> Vec<String> {

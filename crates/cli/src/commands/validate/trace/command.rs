@@ -9,6 +9,7 @@ use clap::Args;
 use highwater_base::own_files::FileKind;
 use highwater_base::page::PAGE;
 use highwater_engine::model::Checked;
+use highwater_render::NoticePicture;
 use highwater_trace::{Ending, Fit, Found, Line, Trace, TraceError, TraceFile, TraceModel};
 use serde_json::{Value, json};
 use std::path::PathBuf;
@@ -78,9 +79,19 @@ impl TraceCommand {
             let why = self.limit_of(&fit);
             (to_text(&fit, place, compared, why), to_json(&fit, place, compared, why), fit.ending)
         });
-        let report = TraceReport::of_files(traces, |model| self.select(model))?;
+        let mut report = TraceReport::of_files(traces, |model| self.select(model))?;
+        if let Some((.., ending)) = &fit {
+            report.add_fit(ending);
+        }
         if let Some(out) = &self.html {
-            PAGE.write(out, &report.picture().html_of_command(None))?;
+            let mut picture = report.picture();
+            picture.notices.extend(fit.iter().map(|(text, ..)| NoticePicture {
+                heading: "AGAINST".into(),
+                words: text.trim_end().into(),
+                since: "the start".into(),
+                step: 0,
+            }));
+            PAGE.write(out, &picture.html_of_command(None))?;
         }
         if self.json {
             let mut json = report.to_json();
@@ -92,15 +103,7 @@ impl TraceCommand {
             let fit = fit.as_ref().map_or("", |(text, ..)| text);
             print(&format!("{lanes}{}{fit}", report.to_text()))?;
         }
-        let exit = exit_of(report.verdict());
-        Ok(match fit.map(|(.., ending)| ending) {
-            None => exit,
-            // If no general invariant applies, the model's own verdict counts.
-            Some(Ending::Fits(found)) if report.tests_nothing() => exit_of(found.verdict),
-            Some(Ending::Fits(found)) => exit.and(exit_of(found.verdict)),
-            Some(Ending::Stops { .. }) => Exit::Violated,
-            Some(Ending::TooMany) => exit.and(Exit::Undecided),
-        })
+        Ok(exit_of(report.verdict()))
     }
 
     /// Applies `--invariant` and `--except`.

@@ -2,13 +2,13 @@
 
 mod picture;
 
-use highwater_base::account::Evidence;
 use highwater_base::text::counted;
+use highwater_base::verdict::{CLEAN, Evidence, VIOLATED};
 use highwater_engine::model::{Checked, Outcome};
 use highwater_engine::run::{Run, Scenario};
 use highwater_engine::test_scope::Method;
 use highwater_trace::{
-    Across, Contradiction, FileLine, Gaps, Line, Trace, TraceError, TraceFile, TraceModel,
+    Across, Contradiction, Ending, FileLine, Gaps, Line, Trace, TraceError, TraceFile, TraceModel,
 };
 use highwater_types::PropertyId;
 use serde_json::{Value, json};
@@ -62,6 +62,8 @@ pub struct TraceReport {
     notes: Vec<Remark>,
     /// Whether the trace has several files, between which there is no certain order.
     is_of_several: bool,
+    /// What the model of `--against` says of the trace.
+    of_model: Evidence,
     scenario: Scenario<TraceModel>,
     files: Vec<PathBuf>,
     /// The file and the number of each line of the scenario.
@@ -130,6 +132,7 @@ impl TraceReport {
             doubts,
             notes,
             is_of_several,
+            of_model: Evidence::default(),
             scenario,
             files,
             places,
@@ -227,14 +230,33 @@ impl TraceReport {
 
     /// `violated`, `clean`, or `undecided` if none of the main invariants was tested or some lines do not fit or cannot be judged.
     pub fn verdict(&self) -> &'static str {
-        let seen = self.tested.iter().filter(|&&(_, times)| times > 0).count();
-        let is_incomplete =
-            !self.misfits.is_empty() || !self.doubts.is_empty() || !self.tests_main_invariant();
-        Evidence { is_violated: !self.violations.is_empty(), is_incomplete, seen }.verdict()
+        let of_model = self.of_model;
+        // The invariants of a model can stand in for the main ones.
+        let tests_enough = self.tests_main_invariant() || of_model.seen > 0;
+        let has_doubts = !self.misfits.is_empty() || !self.doubts.is_empty();
+        let evidence = Evidence {
+            is_violated: !self.violations.is_empty() || of_model.is_violated,
+            is_incomplete: has_doubts || !tests_enough || of_model.is_incomplete,
+            seen: self.tested.iter().filter(|&&(_, times)| times > 0).count() + of_model.seen,
+        };
+        evidence.verdict()
+    }
+
+    /// Lets the search for a run of a model count in the verdict.
+    pub(crate) fn add_fit(&mut self, ending: &Ending) {
+        let (is_violated, is_incomplete) = match ending {
+            Ending::Fits(found) => (found.verdict == VIOLATED, found.verdict != CLEAN),
+            Ending::Stops { .. } => (true, false),
+            Ending::TooMany => (false, true),
+        };
+        let lines = self.scenario.operations.iter();
+        let seen =
+            lines.filter(|it| matches!(it, Line::Append { .. } | Line::Elect { .. })).count();
+        self.of_model = Evidence { is_violated, is_incomplete, seen };
     }
 
     /// Whether the trace is undecided only because it tests too little.
-    pub(crate) fn tests_nothing(&self) -> bool {
+    fn tests_nothing(&self) -> bool {
         [&self.misfits, &self.doubts, &self.violations].into_iter().all(Vec::is_empty)
             && !self.tests_main_invariant()
     }
