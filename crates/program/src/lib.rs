@@ -17,6 +17,7 @@ mod json;
 mod model;
 mod night;
 mod node;
+mod notes;
 mod program;
 mod reply;
 mod requests;

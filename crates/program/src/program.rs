@@ -3,10 +3,11 @@
 use crate::arguments::Source;
 use crate::cache::Cache;
 use crate::child::{Child, Silence};
-use crate::failure::{cut_off, end_if_retracted, fail, give_up_rebuilding, require_same};
+use crate::failure::{cut_off, fail, give_up_rebuilding, require_same};
 use crate::form::Form;
 use crate::hello::{Hello, PROTOCOL};
 use crate::host::Host;
+use crate::notes::Notes;
 use crate::reply::Reply;
 use crate::requests::{Cause, Requests};
 use crate::variants::Variants;
@@ -16,7 +17,7 @@ use highwater_base::stop;
 use highwater_cli::lab::Exit;
 use highwater_engine::system::abandon_step;
 use highwater_engine::watch::{is_rescuing, is_trailed};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::ffi::OsString;
 use std::fmt::Display;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
@@ -46,8 +47,7 @@ pub(crate) struct Program {
     /// The processes of real steps, and those that [rebuild](Program::is_rebuilding) nodes.
     idle: [Idle; 2],
     limit: OnceLock<String>,
-    /// Why a process has failed when it was asked for its notes.
-    failed_notes: OnceLock<String>,
+    notes: Mutex<Notes>,
     /// The texts of the failures so far.
     failures: Mutex<BTreeSet<String>>,
     /// The first line that a process has answered after `hello`, and so one that any new process can answer.
@@ -93,8 +93,6 @@ pub(crate) struct Question<'q> {
     pub flaw: &'q dyn Fn(&Reply) -> Option<String>,
 }
 
-type Notes = BTreeMap<String, BTreeSet<String>>;
-
 pub(crate) fn program() -> &'static Program {
     PROGRAM.get().expect("the model is made after the program has started")
 }
@@ -124,7 +122,7 @@ impl Program {
             idle: [idle, Idle::default()],
             requests: Requests::default(),
             limit,
-            failed_notes: OnceLock::new(),
+            notes: Mutex::default(),
             failures,
             first_request: OnceLock::new(),
             breakdown: OnceLock::new(),
@@ -160,40 +158,11 @@ impl Program {
 
     /// What the processes have noticed about the code, as a line for each heading.
     pub(crate) fn notes(&self) -> Result<Vec<String>, String> {
-        match self.failed_notes.get() {
-            Some(why) => Err(why.clone()),
-            None => {
-                self.ask_for_notes().map_err(|why| self.failed_notes.get_or_init(|| why).clone())
-            }
+        let mut notes = lock(&self.notes);
+        if self.hello.notes {
+            lock(self.idle()).retain_mut(|(_, host)| notes.ask(&mut host.child));
         }
-    }
-
-    fn ask_for_notes(&self) -> Result<Vec<String>, String> {
-        let mut all = Notes::new();
-        for (_, host) in lock(self.idle()).iter_mut().filter(|_| self.hello.notes) {
-            host.child.send("{\"op\":\"notes\"}\n");
-            match host.child.receive() {
-                Ok(()) => end_if_retracted(&host.child.line),
-                // It may have been about to retract its answers.
-                Err(Silence::Limit(why)) => {
-                    return Err(format!("the program has not answered `notes`: it {why}"));
-                }
-                Err(Silence::Died(why) | Silence::Experiment(why)) => {
-                    all.entry("the program gives no notes".into())
-                        .or_default()
-                        .insert(format!("it {why}"));
-                    continue;
-                }
-            }
-            if let Some(why) = host.child.parse::<serde_json::Value>("notes")?["error"].as_str() {
-                return Err(why.into());
-            }
-            for (heading, items) in host.child.parse::<Notes>("notes")? {
-                all.entry(heading).or_default().extend(items);
-            }
-        }
-        let line = |(heading, items)| format!("{heading}: {}", Vec::from_iter(items).join("; "));
-        Ok(all.into_iter().filter(|(_, items)| !items.is_empty()).map(line).collect())
+        notes.lines()
     }
 
     /// Ends all processes.

@@ -100,7 +100,7 @@ fn only_refused_operations_are_no_evidence() {
         .stdout(contains("every operation was refused"));
     let folder = Folder::new();
     folder.write("refused.json", CLEAN.replace("[]", r#"[{"op": "restart", "node": "node-1"}]"#));
-    folder.run("replay refused.json", 3).stdout(contains("all operations are refused"));
+    folder.run("replay refused.json", 3).stdout(contains("which therefore tested nothing"));
 }
 
 #[test]

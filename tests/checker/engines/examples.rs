@@ -128,6 +128,7 @@ fn operations_that_name_unknown_nodes_are_refused() {
         let (json, exit) = run(name, &format!("replay {}", file.display()));
         let steps = json["steps"].as_array().unwrap();
         let refused = steps.iter().filter(|step| step["refused"] == true).count();
-        assert_eq!((exit, refused), (0, operations.len()), "{name}: {json}");
+        // A run in which nothing happens is undecided.
+        assert_eq!((exit, refused), (3, operations.len()), "{name}: {json}");
     }
 }
