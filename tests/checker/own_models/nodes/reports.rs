@@ -93,7 +93,7 @@ fn every_output_names_the_message_that_was_delivered() {
 fn escape_codes_of_a_file_stay_text() {
     let folder = with_scenario(&[], &[message("deliver", 1, 2, "Gone \u{1b}[2J\u{1b}[1m\r")]);
     for line in ["replay run.json", "replay run.json --trace"] {
-        assert_has(&run(&folder, line, 0), &[r"Gone \u{1b}[2J\u{1b}[1m\r"]);
+        assert_has(&run(&folder, line, 3), &[r"Gone \u{1b}[2J\u{1b}[1m\r"]);
     }
 }
 
