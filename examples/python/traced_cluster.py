@@ -107,7 +107,7 @@ class Tracer:
         if cluster.epoch != self.epoch:
             emit("elect", node=cluster.leader, epoch=cluster.epoch)
         if cluster.isr != self.isr:
-            emit("isr", isr=sorted(cluster.isr))
+            emit("isr", isr=sorted(cluster.isr), node=cluster.leader, epoch=cluster.epoch)
         for name, new in cluster.replicas.items():
             old = self.replicas[name]
             if new.is_up != old.is_up:
