@@ -123,12 +123,11 @@ impl Regression {
         let (runs, outcome) = match file.expectation {
             _ if !picture.violations.is_empty() => (0, Outcome::Violated),
             _ if file.cycle_from.is_some() => test_liveness(registered, file),
-            Some(Expectation::Clean) | None if refuses_all(&picture) => (
-                0,
-                Outcome::Undecided(
-                    Cause::NothingTested.gap("all its operations are refused, so it tests nothing"),
-                ),
-            ),
+            _ if let Some(gap) =
+                picture.result.gaps.iter().find(|it| it.cause == Cause::NothingTested) =>
+            {
+                (0, Outcome::Undecided(gap.clone()))
+            }
             // Similar runs may still show the bug of a finding whose liveness test is not judged.
             _ if picture.result.deciding_gaps().any(|it| it.cause != Cause::NeverJudged)
                 || picture.result.tested == 0 =>
@@ -289,11 +288,6 @@ impl Outcome {
 /// The gap of a run's liveness test, if that was not judged.
 fn skipped_test(picture: &Picture) -> Option<&Gap> {
     picture.unjudged.iter().find(|it| [Cause::NeverJudged, Cause::NotJudged].contains(&it.cause))
-}
-
-fn refuses_all(picture: &Picture) -> bool {
-    let (refused, all) = output::refused_in(picture);
-    refused == all && all > 0
 }
 
 /// Shrinks a run that shows the bug of the finding in `path`, and saves it beside that.

@@ -20,7 +20,7 @@ pub struct Annotations<M: Checked> {
     /// How to declare that a violation is intended. [`Checked::explain`] ends with it.
     pub advice: fn(&M, &Evidence) -> Option<String>,
     /// The headings of the parameters that a finding need not show.
-    pub headings_at_defaults: fn(&M) -> Vec<String>,
+    pub needless_headings: fn(&M) -> Vec<String>,
     /// Whether reports count the offsets of logs from 0.
     pub counts_from_zero: bool,
 }

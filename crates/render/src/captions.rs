@@ -23,7 +23,7 @@ impl Captions {
         first: Option<&Failure>,
         on_faults: Option<String>,
     ) -> Self {
-        let defaults = (annotations.headings_at_defaults)(model);
+        let defaults = (annotations.needless_headings)(model);
         let settings = configuration.iter().filter(|(name, _)| !defaults.contains(name));
         let settings: Vec<_> = settings.map(|(name, value)| format!("{name} {value}")).collect();
         let advice =

@@ -351,7 +351,7 @@ impl Recorder {
             && verdict.operations > 0
             && steps.iter().all(|step| step.refused || step.number <= Some(0))
         {
-            result.gaps.push(Cause::NothingTested.gap("all operations are refused"));
+            result.gaps.push(Cause::NothingTested.gap("every operation was refused"));
         }
         result.gaps.extend(remarks.unjudged.iter().cloned());
         // These gaps are unknown to the expectation, which sees only the run's verdict.

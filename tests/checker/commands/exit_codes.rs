@@ -2,7 +2,7 @@
 //! codes.
 
 use crate::support::command::{Folder, Printed, run};
-use predicates::str::contains;
+use predicates::str::{contains, ends_with};
 use serde_json::Value;
 
 /// A run with a storm of messages, which a limit of the model ends: `quiescence` is violated, and whether the other
@@ -101,6 +101,22 @@ fn only_refused_operations_are_no_evidence() {
     let folder = Folder::new();
     folder.write("refused.json", CLEAN.replace("[]", r#"[{"op": "restart", "node": "node-1"}]"#));
     folder.run("replay refused.json", 3).stdout(contains("which therefore tested nothing"));
+}
+
+#[test]
+fn a_replay_of_several_files_ends_with_those_that_explain_its_exit_code() {
+    let folder = Folder::new();
+    folder.write("a.json", CLEAN.replace("[]", r#"[{"op": "tick"}]"#));
+    folder.write("b.json", CLEAN.replace("[]", r#"[{"op": "tick"}]"#));
+    folder.run("replay a.json b.json", 0).stdout(ends_with("\n\n2 scenarios: 2 as expected\n"));
+    folder.write("b.json", CLEAN.replace("[]", r#"[{"op": "restart", "node": "node-1"}]"#));
+    let unmet = r#"[{"op": "tick"}], "expect": {"verdict": "violated", "invariant": "acked-durability", "operation": 1}"#;
+    folder.write("c.json", CLEAN.replace("[]", unmet));
+    folder.run("replay a.json b.json c.json", 1).stdout(ends_with(
+        "\n\nnot as expected: c.json\nundecided: b.json\n\
+         3 scenarios: 1 as expected, 1 not as expected, 1 undecided\n",
+    ));
+    assert_eq!(folder.run("replay a.json b.json c.json --json", 1).text().lines().count(), 3);
 }
 
 #[test]

@@ -95,6 +95,7 @@ fn a_stored_finding_fails_until_its_bug_is_fixed() {
     }
     let printed = night(&folder, &format!("{tests} --shard 2/2")).code(0).text();
     assert!(printed.contains("1 of 1 scenario passed\n"), "{printed}");
+    assert!(!printed.contains("keep findings there"), "{printed}");
 }
 
 #[test]

@@ -101,15 +101,17 @@ fn a_folder_includes_its_subfolders() {
 fn a_clean_run_of_refused_steps_is_undecided() {
     let folder = Folder::new();
     let refused = r#"{"op": "restart", "node": "node-1"}"#;
-    for (operations, code) in [(refused.into(), 3), (format!(r#"{refused}, {{"op": "tick"}}"#), 0)]
-    {
-        let head =
-            r#""format": "highwater-scenario/2", "model": "isr", "expect": {"verdict": "clean"}"#;
-        let file = folder.write("it.json", format!(r#"{{{head}, "operations": [{operations}]}}"#));
-        for options in ["", "--regression", "--variant hardened"] {
-            folder.run(&format!("replay it.json {options}"), code);
+    let cases = [(refused.into(), 3), (format!(r#"{refused}, {{"op": "tick"}}"#), 0)];
+    for expect in ["", r#""expect": {"verdict": "clean"},"#] {
+        for (operations, code) in cases.clone() {
+            let head = r#""format": "highwater-scenario/2", "model": "isr""#;
+            let file = folder
+                .write("it.json", format!(r#"{{{head}, {expect} "operations": [{operations}]}}"#));
+            for options in ["", "--regression", "--variant hardened"] {
+                folder.run(&format!("replay it.json {options}"), code);
+            }
+            let file = highwater::scenario::ScenarioFile::read(&IsrModel::default(), &file);
+            assert_eq!(file.unwrap().judge(), (code == 0).then_some(true));
         }
-        let file = highwater::scenario::ScenarioFile::read(&IsrModel::default(), &file);
-        assert_eq!(file.unwrap().judge(), (code == 0).then_some(true));
     }
 }

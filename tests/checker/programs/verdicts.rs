@@ -79,6 +79,15 @@ fn with_enables_a_rule_that_is_off() {
 }
 
 #[test]
+fn a_replay_names_an_enabled_rule_once() {
+    let folder = Folder::new();
+    hosted(&folder, "search", "states", "rule-off").assert().code(1);
+    let replay = "replay findings --with leader-reads";
+    let text = hosted(&folder, replay, "states", "rule-off").assert().code(0).text();
+    assert_eq!(text.matches(" with leader-reads").count(), 1, "{text}");
+}
+
+#[test]
 fn a_scenario_file_starts_no_program() {
     let found = Folder::new();
     hosted(&found, "search --without leader-reads", "states", "").assert().code(1);

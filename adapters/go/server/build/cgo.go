@@ -38,22 +38,20 @@ func (t toolchain) refuseCgo(tags, target string) error {
 	if err != nil {
 		return err
 	}
-	for _, built := range without {
-		index := slices.IndexFunc(with, func(p listedPackage) bool { return p.ImportPath == built.ImportPath })
-		if index < 0 || built.Standard || len(with[index].CgoFiles) == 0 {
+	for _, usual := range with {
+		if usual.Standard || len(usual.CgoFiles) == 0 {
 			continue
 		}
-		usual := with[index]
-		if !slices.ContainsFunc(built.GoFiles, func(file string) bool { return !slices.Contains(usual.GoFiles, file) }) {
+		index := slices.IndexFunc(without, func(p listedPackage) bool { return p.ImportPath == usual.ImportPath })
+		isVariant := func(file string) bool { return !slices.Contains(usual.GoFiles, file) }
+		switch {
+		case index < 0:
+			fmt.Fprintf(os.Stderr, "note: %s needs cgo, and is left out\n", usual.ImportPath)
+		case slices.ContainsFunc(without[index].GoFiles, isVariant):
+			fmt.Fprintf(os.Stderr, "note: %s is built without cgo\n", usual.ImportPath)
+		default:
 			return fmt.Errorf("%s: not simulated: cgo; use a package in pure Go in place of %s",
 				importOfC(filepath.Join(usual.Dir, usual.CgoFiles[0])), usual.ImportPath)
-		}
-		fmt.Fprintf(os.Stderr, "note: %s is built without cgo\n", usual.ImportPath)
-	}
-	for _, usual := range with {
-		isBuilt := slices.ContainsFunc(without, func(p listedPackage) bool { return p.ImportPath == usual.ImportPath })
-		if !isBuilt && !usual.Standard && len(usual.CgoFiles) > 0 {
-			fmt.Fprintf(os.Stderr, "note: %s needs cgo, and is left out\n", usual.ImportPath)
 		}
 	}
 	return nil

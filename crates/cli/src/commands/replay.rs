@@ -15,7 +15,7 @@ use crate::report::next_steps;
 use clap::Args;
 use highwater_base::page::PAGE;
 use highwater_base::parallel::lock;
-use highwater_base::text::{shell_quoted, typed};
+use highwater_base::text::{printable, shell_quoted, typed};
 use highwater_base::{input, stop};
 use highwater_engine::scenario::{Expectation, text_in};
 use highwater_engine::watch::rescuing;
@@ -120,6 +120,22 @@ fn exit_of(picture: &Picture) -> Exit {
     }
 }
 
+/// The end of a replay of several files: those that need a look, and the counts.
+fn tally(exits: &[(&Path, Exit)]) -> String {
+    let with = |exit| exits.iter().filter(move |it| it.1 == exit).map(|it| it.0);
+    let mut text = String::from("\n");
+    let mut counts = format!("{} as expected", with(Exit::Clean).count());
+    for (exit, word) in [(Exit::Violated, "not as expected"), (Exit::Undecided, "undecided")] {
+        for file in with(exit) {
+            text += &format!("{word}: {}\n", printable(&file.display().to_string()));
+        }
+        if let count @ 1.. = with(exit).count() {
+            counts += &format!(", {count} {word}");
+        }
+    }
+    format!("{text}{} scenarios: {counts}\n", exits.len())
+}
+
 /// A violation outlives a failure of the program, but no other result does.
 fn require_sound_program(file: &Path) -> Result<(), Failed> {
     match stop::failure() {
@@ -173,7 +189,7 @@ impl Replay {
             self.write_trace(lab.author(&files[0], text.as_bytes())?, &ruled.file, out)?;
         }
         let prints_data = self.json || self.mermaid || self.itf || self.rust_test;
-        let (mut pages, mut advice) = (Pages::default(), String::new());
+        let (mut pages, mut advice, mut exits) = (Pages::default(), String::new(), Vec::new());
         for (index, (path, (_, ruled))) in files.iter().zip(&scenarios).enumerate() {
             let (file, scenario) = (input::name(path), &ruled.file);
             let selection =
@@ -192,7 +208,8 @@ impl Replay {
             if let Some(place) = places.get(index) {
                 pages.add(place.clone(), &picture.html_of_command(None))?;
             }
-            note(exit_of(&picture));
+            let mut exit = exit_of(&picture);
+            note(exit);
             if let Some(comes_back) = scenario.comes_back() {
                 let (said, ending) = if comes_back {
                     (COMES_BACK, Exit::Clean)
@@ -204,13 +221,15 @@ impl Replay {
                     print(said)?;
                 }
                 note(ending);
+                exit = exit.and(ending);
             }
+            exits.push((file, exit));
             if files.len() == 1 && path == file && !prints_data && !self.step {
                 advice = self.advice(file, scenario, &picture);
             }
         }
         pages.publish(!prints_data)?;
-        print(&advice)
+        print(&if files.len() > 1 && !prints_data { tally(&exits) } else { advice })
     }
 
     /// The files, with each folder replaced by its scenario files.

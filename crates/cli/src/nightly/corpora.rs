@@ -52,10 +52,8 @@ fn regressions<M: Checked>(
     let tests: Vec<_> = tests.filter_map(|file| file.canonicalize().ok()).collect();
     files.retain(|file| !file.canonicalize().is_ok_and(|file| tests.contains(&file)));
     if files.is_empty() {
-        return empty(
-            journal,
-            format!("no scenarios to replay in {}; keep findings there", folder.display()),
-        );
+        let advice = if tests.is_empty() { "; keep findings there" } else { "" };
+        return empty(journal, format!("no scenarios to replay in {}{advice}", folder.display()));
     }
     let (mut counts, mut changed) = (Counts::default(), Vec::new());
     for file in files.iter().take_while(|_| (journal.proceed)()) {

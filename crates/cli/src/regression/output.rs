@@ -9,7 +9,7 @@ use highwater_render::{Picture, with_story};
 use serde_json::{Value, json};
 
 /// The numbers of a run's refused operations, and of all.
-pub(super) fn refused_in(picture: &Picture) -> (usize, usize) {
+fn refused_in(picture: &Picture) -> (usize, usize) {
     let operations = picture.steps.iter().filter(|step| step.number > Some(0));
     (operations.clone().filter(|step| step.refused).count(), operations.count())
 }

@@ -79,16 +79,16 @@ impl<M: Checked> ScenarioFile<M> {
     }
 
     /// Runs the scenario. Returns whether the result is the expected one (clean by default); `None` if the run is
-    /// undecided, as when the file expects a clean run and all operations are refused.
+    /// undecided, as when it should be clean and all its operations are refused.
     pub fn judge(&self) -> Option<bool> {
         let aftermath = match self.expectation {
             Some(Expectation::Violated { property, .. }) => Aftermath::Until(property),
             Some(Expectation::Clean) | None => Aftermath::Whole,
         };
         let verdict = run_with_aftermath(&self.scenario, self.usual(), aftermath);
-        let is_met = self.expectation.unwrap_or(Expectation::Clean).judge(&verdict)?;
-        let is_vacuous =
-            is_met && self.expectation == Some(Expectation::Clean) && self.refuses_all();
+        let expected = self.expectation.unwrap_or(Expectation::Clean);
+        let is_met = expected.judge(&verdict)?;
+        let is_vacuous = is_met && expected == Expectation::Clean && self.refuses_all();
         (!is_vacuous).then_some(is_met)
     }
 

@@ -15,7 +15,7 @@ pub(super) fn annotations<N: Node>(model: &Nodes<N>) -> Annotations<Nodes<N>> {
         with_wrong_clocks,
         remarks,
         advice,
-        headings_at_defaults,
+        needless_headings,
         counts_from_zero: model.setup.declared.counts_from_zero,
     }
 }
@@ -43,11 +43,14 @@ pub(super) fn advice<N: Node>(model: &Nodes<N>, evidence: &Evidence) -> Option<S
     checks::hint(model.spec(), evidence)
 }
 
-fn headings_at_defaults<N: Node>(model: &Nodes<N>) -> Vec<String> {
+fn needless_headings<N: Node>(model: &Nodes<N>) -> Vec<String> {
     let usual = model.at_defaults();
     let mut all = Nodes::<N>::common_parameters();
-    all.retain(|it| {
-        !["nodes", "min_insync"].contains(&it.name()) && it.get(model) == it.get(&usual)
+    all.retain(|it| match it.name() {
+        "nodes" | "min_insync" => false,
+        // The title names these rules.
+        "with" => true,
+        _ => it.get(model) == it.get(&usual),
     });
     all.iter().map(Parameter::heading).collect()
 }

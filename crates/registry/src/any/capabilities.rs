@@ -163,7 +163,7 @@ fn annotations<M: Checked>(typed_ones: &Annotations<M>) -> Annotations<AnyModel>
         },
         remarks: |model, ghost| (own::<M>(model).remarks)(model.of(), ghost.of::<M>()),
         advice: |model, evidence| (own::<M>(model).advice)(model.of(), evidence),
-        headings_at_defaults: |model| (own::<M>(model).headings_at_defaults)(model.of()),
+        needless_headings: |model| (own::<M>(model).needless_headings)(model.of()),
         counts_from_zero: typed_ones.counts_from_zero,
     }
 }
